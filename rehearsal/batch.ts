@@ -59,13 +59,13 @@ export function chainsOf(batches: ReadonlyArray<Batch>, nodes: number): Readonly
 }
 
 function fits(scenario: Scenario, batch: ReadonlyArray<Scenario>, surroundings: Surroundings): boolean {
-  const { asks, placed, nodes_max, managers, isRoomy } = surroundings
+  const { asks, placed, nodes_max, managers, hasSpareCapacity } = surroundings
   const { kind, release, service, node = "" } = scenario
   if (batch.some((one) => one.kind !== kind || one.release !== release || one.cluster?.name !== scenario.cluster?.name))
     return false
   if (service !== undefined) {
     const areRelated = (a: string, b = ""): boolean => asks.get(a)?.includes(b) || asks.get(b)?.includes(a) || false
-    return isRoomy && !batch.some((one) => areRelated(service, one.service))
+    return hasSpareCapacity && !batch.some((one) => areRelated(service, one.service))
   }
   const own = placed.get(node)
   if (own === undefined || batch.length >= nodes_max) return false
@@ -112,8 +112,8 @@ export interface Surroundings {
   /** The most nodes that are lost at once. Only one of them may be a manager, to keep a quorum. */
   readonly nodes_max: number
   readonly managers: ReadonlySet<string>
-  /** Whether the cluster has room for an extra copy of every task, so that updates can run at the same time. */
-  readonly isRoomy: boolean
+  /** Whether the cluster has capacity for an extra copy of every task, so that updates can run at the same time. */
+  readonly hasSpareCapacity: boolean
 }
 
 export function surroundingsOf(
@@ -134,7 +134,7 @@ export function surroundingsOf(
     ),
     nodes_max: Math.max(1, Math.floor(nodes.length / 5)),
     managers: new Set(nodes.flatMap(({ name, role }) => (role === "manager" ? [name] : []))),
-    isRoomy: isRoomy(stack.services, nodes),
+    hasSpareCapacity: hasSpareCapacity(stack.services, nodes),
   }
 }
 
@@ -142,7 +142,7 @@ export function surroundingsOf(
  * Whether all reservations take at most a third of the cluster, and those of constrained services at most a third of
  * one node.
  */
-function isRoomy(services: ReadonlyArray<ServiceSpec>, nodes: ReadonlyArray<RehearsedNode>): boolean {
+function hasSpareCapacity(services: ReadonlyArray<ServiceSpec>, nodes: ReadonlyArray<RehearsedNode>): boolean {
   const sizes = nodes.map(({ name, role: _, ...size }) => describeHost(name, size).Resources)
   const sum = (numbers: ReadonlyArray<number>): number => numbers.reduce((all, one) => all + one, 0)
   return (["NanoCPUs", "MemoryBytes"] as const).every((kind) => {

@@ -17,7 +17,7 @@ export interface Simulated {
 
 /**
  * Starts the services in the plan's order in a simulated swarm of the same hosts, to see whether Drydock accepts each,
- * and finds room for its tasks.
+ * and finds capacity for its tasks.
  */
 export function simulate(inventory: Inventory, groups: ReadonlyArray<StackGroup>): Simulated {
   const cluster = clusterLike(inventory.nodes)

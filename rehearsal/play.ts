@@ -93,7 +93,7 @@ export async function playAll(
   }
   const batches = batchesOf(scenarios, surroundings)
   await play(batches)
-  // A service may have lacked a node or room only because several nodes were lost at once, so those scenarios run again
+  // A service may have lacked a node or capacity only because several nodes were lost at once, so those scenarios run again
   // alone.
   const doubtful = batches.flatMap(({ parts }) =>
     parts.filter((part) => parts.length > 1 && part.node && !outcomes.get(part)?.services.every(isWhole)),

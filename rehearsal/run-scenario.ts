@@ -123,12 +123,12 @@ function turnOf(scenario: Scenario): number {
  * calls nor is called by others.
  */
 function aloofIn({ stack, nodes, others }: RehearsalOptions): (service: string) => boolean {
-  const { asks, isRoomy } = surroundingsOf(stack, nodes, {})
+  const { asks, hasSpareCapacity } = surroundingsOf(stack, nodes, {})
   const related = new Set([...asks].flatMap(([name, asked]) => (asked.length > 0 ? [name, ...asked] : [])))
   const hasHostPorts = stack.services.some(({ EndpointSpec }) =>
     EndpointSpec?.Ports?.some(({ PublishMode }) => PublishMode === "host"),
   )
-  return (service) => isRoomy && !hasHostPorts && others === undefined && !related.has(service)
+  return (service) => hasSpareCapacity && !hasHostPorts && others === undefined && !related.has(service)
 }
 
 /**

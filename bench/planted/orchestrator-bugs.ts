@@ -84,8 +84,8 @@ export const orchestratorBugs: ReadonlyArray<PlantedBug> = [
   {
     name: "an update replaces one task too many at once",
     file: "scheduler/orchestrator/update/service-update.ts",
-    right: "active.length >= room",
-    wrong: "active.length > room",
+    right: "active.length >= parallelism",
+    wrong: "active.length > parallelism",
   },
   {
     name: "an update skips a slot",
@@ -114,8 +114,8 @@ export const orchestratorBugs: ReadonlyArray<PlantedBug> = [
   {
     name: "a task stays on a node that has lost its label",
     file: "scheduler/orchestrator/enforcer.ts",
-    right: "reject(tx, task, hasRoom ?",
-    wrong: "if (!hasRoom) reject(tx, task, hasRoom ?",
+    right: "reject(tx, task, hasCapacity ?",
+    wrong: "if (!hasCapacity) reject(tx, task, hasCapacity ?",
   },
   {
     name: "a job stops one completion short",

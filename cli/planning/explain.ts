@@ -22,10 +22,10 @@ export const command = define({
     for (const task of explained.Tasks) cli.out(renderTask(task))
     if (explained.Tasks.some(({ Nodes }) => Nodes.some(({ RecentFailures }) => RecentFailures > 0)))
       cli.out(`To see why tasks have failed: drydock why ${shellWord(name)}\n`)
-    const room = await api
+    const spare = await api
       .getCapacity(cli.engine, { query: { service: explained.Tasks[0]?.ServiceName ?? name } })
       .catch(() => undefined)
-    if (room?.Service) cli.out(renderRoom(room.Service))
+    if (spare?.Service) cli.out(renderSpareCapacity(spare.Service))
   },
 })
 
@@ -50,5 +50,5 @@ function renderTask(task: Explanation) {
   return `${lines.map(shownLine).join("\n")}\n`
 }
 
-const renderRoom = ({ Name, Fit, Unlimited }: NonNullable<Capacity["Service"]>): string =>
+const renderSpareCapacity = ({ Name, Fit, Unlimited }: NonNullable<Capacity["Service"]>): string =>
   Unlimited ? `Nothing limits how many more tasks of ${Name} would fit\n` : `${Fit} more tasks of ${Name} would fit\n`

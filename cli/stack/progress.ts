@@ -112,7 +112,7 @@ export class ProjectProgress implements Progress {
     const count = `${running + completed} of ${desired} ready`
     const text = state === "working" ? `running, ${completed} of ${desired} completed` : count
     const error = obstacleOf(service, seen)
-    // A lack of room counts as routine, because it usually ends when an old task has stopped. Only the error's text
+    // A lack of capacity counts as routine, because it usually ends when an old task has stopped. Only the error's text
     // shows it.
     if (error) this.#set(service, error, error.includes("insufficient resources") ? "busy" : "news")
     else if (state === "rolling-back") this.#set(service, "rolling back", "news")

@@ -72,10 +72,10 @@ export function withSafeUpdates(spec: ServiceSpec, imageHasCheck = false): Servi
   if (isJobMode(modeOf(spec))) return spec
   const Order = spec.UpdateConfig?.Order ?? (whyStopFirst(spec, imageHasCheck) ? "stop-first" : "start-first")
   const { NanoCPUs, MemoryBytes, GenericResources } = spec.TaskTemplate.Resources?.Reservations ?? {}
-  const mayLackRoom = Order === "start-first" && Boolean(NanoCPUs || MemoryBytes || GenericResources?.length)
+  const mayLackCapacity = Order === "start-first" && Boolean(NanoCPUs || MemoryBytes || GenericResources?.length)
   return {
     ...spec,
-    ...(mayLackRoom && !spec.UpdateConfig?.Order && { Labels: { ...spec.Labels, [mayStopFirstLabel]: "true" } }),
+    ...(mayLackCapacity && !spec.UpdateConfig?.Order && { Labels: { ...spec.Labels, [mayStopFirstLabel]: "true" } }),
     UpdateConfig: { Parallelism: 1, FailureAction: "rollback", Order, ...spec.UpdateConfig },
     RollbackConfig: { Parallelism: 1, Order, ...spec.RollbackConfig },
   }

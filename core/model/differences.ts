@@ -285,10 +285,11 @@ export const differences = {
     swarm: "the task may start on an empty volume, or beside another server",
     isSimulated: true,
   },
-  keepsRoom: {
+  reservesCapacity: {
     area: "Scheduling",
     when: "a replica with data restarts, or its node is away",
-    drydock: "its [reservations and host ports stay its own](volumes.md#room-beside-the-data), and others make way",
+    drydock:
+      "its [reservations and host ports stay its own](volumes.md#reserved-capacity-beside-the-data), and replicas without data are evicted for it",
     swarm: "any task may take them",
     isSimulated: true,
   },

@@ -114,15 +114,15 @@ export interface Task extends Meta {
   /** Whether the task is to be replaced by one on a less loaded node (not shown by the Engine API). */
   readonly Moving?: boolean
   /**
-   * With `Moving`: the node that has room for the replacement, and the name of the service with data that needs the
-   * task's room (not shown by the Engine API).
+   * Set with `Moving` if the task is being evicted. `To` is the node that has capacity for its replacement, and `For` is
+   * the name of the service with data that needs its capacity (not shown by the Engine API).
    */
   readonly MakesWay?: { readonly To: string; readonly For: string }
   /**
-   * Whether the node with the task's data has room for it, or with `For`, for a replacement of that spec version. An
+   * Whether the node with the task's data has capacity for it, or with `For`, for a replacement of that spec version. An
    * update asks, and the scheduler answers (not shown by the Engine API).
    */
-  readonly Room?: { readonly For?: number | undefined; readonly Answer?: RoomAnswer | undefined } | undefined
+  readonly Room?: { readonly For?: number | undefined; readonly Answer?: CapacityAnswer | undefined } | undefined
   /**
    * Set if the task was placed or found beside its group, so that it is replaced if the group runs elsewhere (not shown
    * by the Engine API).
@@ -198,7 +198,7 @@ export interface Task extends Meta {
   readonly StopCause?: Cause
 }
 
-export type RoomAnswer = "kept" | "lacking"
+export type CapacityAnswer = "kept" | "lacking"
 
 /** One version of a service's task template, shared by all its tasks. ID is `specId(ServiceID, SpecVersion)`. */
 export interface SpecRecord extends Meta {

@@ -42,7 +42,7 @@ function policyFor(orchestrator: Orchestrator): Policy {
     asksNodes: isDrydock,
     knowsVolumes: isDrydock,
     guardsStackData: isDrydock,
-    keepsRoom: isDrydock,
+    reservesCapacity: isDrydock,
     waitsForOldWriter: isDrydock,
     breaksTiesInTurn: isDrydock,
     avoidsOverdueNodes: isDrydock,

@@ -7,6 +7,7 @@ import { closedPortProblems } from "./closed-ports.ts"
 import { killedProcesses, repeatedCrashes, withKilledProcesses } from "./crashes.ts"
 import { crowdedReplicas } from "./crowded.ts"
 import { depthOf, withDependencies } from "./dependencies.ts"
+import { ExpectedCapacity } from "./expected-capacity.ts"
 import { type ClusterFacts, type Consequence, isProblem, type ProblemOrConsequence } from "./facts.ts"
 import { dataProblems, secondServers } from "./folders.ts"
 import { withLastingOutages } from "./lasting-outages.ts"
@@ -15,7 +16,6 @@ import { networkProblems } from "./network.ts"
 import { nodeProblems } from "./nodes.ts"
 import { isOutage } from "./outages.ts"
 import { releaseProblems } from "./releases.ts"
-import { Room } from "./room.ts"
 import { examineService, revivedContainers, sparedReplicas } from "./services.ts"
 import { afterSkippedJob, skippedJobProblems } from "./skipped-jobs.ts"
 import { dataOnLostNodes, splitGroups, volumeProblems } from "./volumes.ts"
@@ -25,11 +25,11 @@ import { dataOnLostNodes, splitGroups, volumeProblems } from "./volumes.ts"
  * merely start, move or are updated, unless that keeps a service down for long.
  */
 export function* diagnose(facts: ClusterFacts): Work<ReadonlyArray<Problem>> {
-  const room = new Room(facts.reader)
+  const capacity = new ExpectedCapacity(facts.reader)
   const findings: Array<ProblemOrConsequence> = [...dataOnLostNodes(facts)]
   const ofContainers: Array<Problem> = []
   for (const service of facts.reader.all("services")) {
-    findings.push(...(yield* examineService(facts, room, service)))
+    findings.push(...(yield* examineService(facts, capacity, service)))
     ofContainers.push(...(yield* revivedContainers(facts, service)), ...(yield* sparedReplicas(facts, service)))
     ofContainers.push(...secondServers(facts, service))
     ofContainers.push(...dataProblems(facts, service), ...(yield* killedProcesses(facts, service)))

@@ -29,7 +29,7 @@ export const loginAdvice = (spec: ServiceSpec | undefined): string =>
 const knownErrors: ReadonlyArray<readonly [RegExp, KnownError["blames"], KnownError["advice"]]> = [
   // The leader rejects such a task itself, while the old one keeps running.
   [/cannot hold the new task \(insufficient resources/, "placement", () => "lower deploy.resources.reservations"],
-  // A paused node is refused before its room is looked at, but only a lack of room rejects a task in this way.
+  // A paused node is refused before its capacity is looked at, but only a lack of capacity rejects a task in this way.
   [
     /cannot hold the new task \(1 node not available/,
     "placement",

@@ -23,10 +23,10 @@ import { nodeArgument } from "../../scheduler/volumes/advice.ts"
 import { acceptsNode } from "../../scheduler/volumes/users.ts"
 import type { Problem } from "../protocol/problem.ts"
 import { type Remedy, repairedBy } from "./commands.ts"
+import type { ExpectedCapacity } from "./expected-capacity.ts"
 import { about, type ClusterFacts, isOpen, isOutOfAction, ofService, type ProblemOrConsequence } from "./facts.ts"
 import { describeObstacle } from "./obstacles.ts"
 import { withRollback } from "./rollback.ts"
-import type { Room } from "./room.ts"
 
 /** The number of nodes whose reasons are listed. */
 const nodes_max = 5
@@ -51,29 +51,34 @@ interface Search {
 /** Finds out why pending tasks get no node or, without tasks, why a global service has none. */
 export function* examinePlacement(
   facts: ClusterFacts,
-  room: Room,
+  capacity: ExpectedCapacity,
   service: Service,
   tasks: ReadonlyArray<Task>,
 ): Work<ReadonlyArray<ProblemOrConsequence>> {
-  const search = yield* searchFor(facts, room, service, tasks)
+  const search = yield* searchFor(facts, capacity, service, tasks)
   const { request, candidates } = search
   const fitting = candidates.filter(({ failed }) => failed.length === 0)
 
   // After an election, nodes are unknown until they have reconnected.
   if (fitting.some(({ node }) => node.Status.State === "unknown" && !isOutOfAction(facts, node.ID))) return []
   if (candidates.length === 0 || fitting.some(({ node }) => isOpen(facts, node)))
-    return room.isGrowing || tasks.length === 0 ? [] : [unexplained(search)]
+    return capacity.isAboutToGrow || tasks.length === 0 ? [] : [unexplained(search)]
 
   const isEnough = fitting.reduce((sum, { info }) => sum + capacityOf(request, info), 0) >= tasks.length
   const nearest = candidates.find(({ failed }) => failed.length > 0)
   if (nearest === undefined || (fitting.length > 0 && isEnough)) return closedNodes(facts, search, fitting)
-  return [yield* noSuitableNode(facts, room, search, nearest)]
+  return [yield* noSuitableNode(facts, capacity, search, nearest)]
 }
 
-function* searchFor(facts: ClusterFacts, room: Room, service: Service, tasks: ReadonlyArray<Task>): Work<Search> {
+function* searchFor(
+  facts: ClusterFacts,
+  capacity: ExpectedCapacity,
+  service: Service,
+  tasks: ReadonlyArray<Task>,
+): Work<Search> {
   const { reader } = facts
   const [task] = tasks
-  const nodes = yield* room.nodes()
+  const nodes = yield* capacity.nodes()
   const request = task ? nodes.requestOf(reader, task) : nextRequestOf(reader, service)
   const pipeline = new Pipeline(request)
 
@@ -104,7 +109,7 @@ function* searchFor(facts: ClusterFacts, room: Room, service: Service, tasks: Re
   return { service, tasks, request, candidates, hasData: withData.size > 0 }
 }
 
-/** How many tasks with this request surely fit on a node that has room for one of them. */
+/** How many tasks with this request surely fit on a node that has capacity for one of them. */
 function capacityOf(request: Request, info: NodeInfo): number {
   const { nanoCpus, memoryBytes, hostPorts, generic, maxReplicas, serviceId } = request
   if (hostPorts.length > 0 || generic.length > 0) return 1
@@ -170,10 +175,15 @@ function closedNodes(
   ]
 }
 
-function* noSuitableNode(facts: ClusterFacts, room: Room, search: Search, nearest: Candidate): Work<Problem> {
+function* noSuitableNode(
+  facts: ClusterFacts,
+  capacity: ExpectedCapacity,
+  search: Search,
+  nearest: Candidate,
+): Work<Problem> {
   const { service, request, candidates, tasks } = search
   const [filter] = nearest.failed
-  const nodes = yield* room.nodes()
+  const nodes = yield* capacity.nodes()
   const { cause, evidence, advice } = describeObstacle(facts.reader, nodes, filter?.name ?? "", request, nearest.info)
   const [task] = tasks
   const remedy = (task && adviceAtHome(facts, task, nearest)) ?? advice

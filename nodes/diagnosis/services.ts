@@ -24,6 +24,7 @@ import { containerName } from "../agent/container-request.ts"
 import { taskName } from "../manager/history/why-task.ts"
 import { releasesOf } from "../manager/stacks/records.ts"
 import type { Problem } from "../protocol/problem.ts"
+import type { ExpectedCapacity } from "./expected-capacity.ts"
 import {
   about,
   type ClusterFacts,
@@ -37,7 +38,6 @@ import { examineFolderWait, heldStarts } from "./folders.ts"
 import { healthCheckOf } from "./health-check.ts"
 import { composeCommandFor, jobProblems } from "./jobs.ts"
 import { examinePlacement } from "./placement.ts"
-import type { Room } from "./room.ts"
 import { examineVolumeWait } from "./volumes.ts"
 
 /**
@@ -54,12 +54,13 @@ const quietUpload_ms_max = seconds(15)
 
 export function* examineService(
   facts: ClusterFacts,
-  room: Room,
+  capacity: ExpectedCapacity,
   service: Service,
 ): Work<ReadonlyArray<ProblemOrConsequence>> {
   const { reader, now } = facts
   const kind = kindOf(service.Spec)
-  if (kind === "triggered-job") return [...jobProblems(facts, service), ...(yield* examineRun(facts, room, service))]
+  if (kind === "triggered-job")
+    return [...jobProblems(facts, service), ...(yield* examineRun(facts, capacity, service))]
   if (isStopped(service.Spec) || kindRules[kind].onFailure === "ignore") return []
   const tasks = reader.find("tasks", "service", service.ID)
   if (yield* isPlainlyWell(facts, service, tasks)) return []
@@ -74,11 +75,11 @@ export function* examineService(
   const hasNoNode = condition.reasons.some(({ type }) => type === "no-eligible-node")
   return [
     ...lostTasks(facts, service, condition),
-    ...(hasNoNode ? yield* examinePlacement(facts, room, service, []) : []),
+    ...(hasNoNode ? yield* examinePlacement(facts, capacity, service, []) : []),
     ...next.filter(waitsForFolder).map((task) => examineFolderWait(facts, service, task)),
     ...(yield* examinePending(
       facts,
-      room,
+      capacity,
       service,
       next.filter((task) => !waitsForFolder(task)),
     )),
@@ -90,7 +91,11 @@ export function* examineService(
 }
 
 /** What keeps the current run of a job with triggers from starting, or from being seen to end. */
-function* examineRun(facts: ClusterFacts, room: Room, job: Service): Work<ReadonlyArray<ProblemOrConsequence>> {
+function* examineRun(
+  facts: ClusterFacts,
+  capacity: ExpectedCapacity,
+  job: Service,
+): Work<ReadonlyArray<ProblemOrConsequence>> {
   const task = job.Runs?.Current && taskOfRun(facts.reader, job)
   if (task === undefined) return []
   if (task.NodeID && mayBeAlive(task) && isOutOfAction(facts, task.NodeID)) {
@@ -98,7 +103,7 @@ function* examineRun(facts: ClusterFacts, room: Room, job: Service): Work<Readon
     return [{ nodeId: task.NodeID, service: job.Spec.Name, text }]
   }
   return [
-    ...(yield* examinePending(facts, room, job, [task])),
+    ...(yield* examinePending(facts, capacity, job, [task])),
     ...unallocated(job, [task]),
     ...(unfinishedUpload(facts, job, [task]) ?? slowStart(facts, job, [task])),
   ]
@@ -185,18 +190,18 @@ function lostTasks(
 
 function* examinePending(
   facts: ClusterFacts,
-  room: Room,
+  capacity: ExpectedCapacity,
   service: Service,
   tasks: ReadonlyArray<Task>,
 ): Work<ReadonlyArray<ProblemOrConsequence>> {
   const pending = tasks.filter(({ Status }) => Status.State === "pending" && Status.Err)
   const isTied = ({ NodeID, WaitsFor }: Task): boolean => Boolean(NodeID || WaitsFor)
   const free = pending.filter((task) => !isTied(task))
-  const findings = free.length > 0 ? [...(yield* examinePlacement(facts, room, service, free))] : []
+  const findings = free.length > 0 ? [...(yield* examinePlacement(facts, capacity, service, free))] : []
 
   for (const task of pending.filter(isTied).slice(0, tiedTasks_max)) {
     const ofVolumes = task.WaitsFor && examineVolumeWait(facts, service, task)
-    findings.push(...(ofVolumes ?? (yield* examinePlacement(facts, room, service, [task]))))
+    findings.push(...(ofVolumes ?? (yield* examinePlacement(facts, capacity, service, [task]))))
   }
   return findings
 }

@@ -5,7 +5,7 @@ import { descope, namespaceLabel } from "../../compose/index.ts"
 import { joined } from "../../core/counted.ts"
 import { volumeLabel } from "../../core/model/labels/volume-labels.ts"
 import { claimsOfSpec } from "../../scheduler/volumes/claims.ts"
-import { bindingOf, needsRoom, type ServiceProfile, startsFirst } from "../stack/profile.ts"
+import { bindingOf, needsCapacity, type ServiceProfile, startsFirst } from "../stack/profile.ts"
 import { mostFragile, readsHostFiles } from "../stack/storage.ts"
 import { type Draft, edit, type Subject } from "./rule.ts"
 import { sidesOf } from "./sides.ts"
@@ -74,7 +74,7 @@ export function stayWithData({ stack, runsOn, as }: Subject, service: ServicePro
  */
 const meetsItself = (service: ServiceProfile): boolean =>
   (startsFirst(service) || service.spec.RollbackConfig?.Order === "start-first") &&
-  (needsRoom(service) || service.hasHostNetwork || mostFragile(service.data)?.isUploads === false)
+  (needsCapacity(service) || service.hasHostNetwork || mostFragile(service.data)?.isUploads === false)
 
 /**
  * The service, and all that have to stay with it because they share data with it, directly or through others. Other

@@ -248,10 +248,10 @@ export function profilesOf(
 }
 
 /**
- * Whether a further task of a service may find no room: it needs a host port or reserved resources, or has a limit per
+ * Whether a further task of a service may find no capacity: it needs a host port or reserved resources, or has a limit per
  * node.
  */
-export const needsRoom = ({ spec, hasHostPort, hasReservations }: ServiceProfile): boolean =>
+export const needsCapacity = ({ spec, hasHostPort, hasReservations }: ServiceProfile): boolean =>
   hasHostPort || hasReservations || Boolean(spec.TaskTemplate.Placement?.MaxReplicas)
 
 /** Whether a constraint on this key may pin a service to one node: the key is the host name or a label. */

@@ -22,7 +22,7 @@ export interface NodeCapacity {
 /** Response of GET /drydock/capacity. */
 export interface Capacity {
   readonly Nodes: ReadonlyArray<NodeCapacity>
-  readonly Service?: Room & { readonly Name: string }
+  readonly Service?: SpareCapacity & { readonly Name: string }
 }
 
 export function* capacity(reader: Reader): Work<ReadonlyArray<NodeCapacity>> {
@@ -43,7 +43,7 @@ export function* capacity(reader: Reader): Work<ReadonlyArray<NodeCapacity>> {
 const enough = 10_000
 
 /** How many more tasks of a service would fit. */
-export interface Room {
+export interface SpareCapacity {
   readonly Fit: number
   /**
    * Whether there is no limit to report: a node accepts the tasks and they use nothing that can run out, or counting
@@ -56,7 +56,7 @@ export interface Room {
  * Counts how many more tasks of the service would fit, by placing them one after another. For a global service, it
  * counts the nodes that could take one.
  */
-export function* roomFor(reader: Reader, now: Instant, service: Service): Work<Room> {
+export function* spareCapacityFor(reader: Reader, now: Instant, service: Service): Work<SpareCapacity> {
   const placer = new Placer()
   yield* placer.scanAll(reader)
   const request = nextRequestOf(reader, service)

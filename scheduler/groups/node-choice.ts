@@ -139,13 +139,13 @@ export class NodeChoice {
       -count(crew, ({ home }) => home === info.id),
       count(crew, ({ request }) => !suits(info, request)),
       -count(crew, ({ data }) => data === info.id),
-      Number(!this.hasRoom(info, crew)),
+      Number(!this.hasCapacity(info, crew)),
       -count(crew, (entry) => entry.task.NodeID === info.id || promised.includes(entry)),
     ]
   }
 
   /** Whether all wanted tasks of a crew fit on the node, once the tasks that they replace have stopped. */
-  hasRoom(info: NodeInfo, { wanted, alive }: Crew): boolean {
+  hasCapacity(info: NodeInfo, { wanted, alive }: Crew): boolean {
     // Only one task per replica counts, because of the two that a start-first update has in a slot, one stays.
     const own = [...new Set(wanted.map(({ member }) => member))].flatMap((member) =>
       wanted.filter((entry) => entry.member === member).slice(-replicasOf(member.service.Spec)),

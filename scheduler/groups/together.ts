@@ -42,7 +42,7 @@ type Replica = Pick<Task, "ServiceID" | "Slot">
  */
 export class Together {
   readonly #isOverdue: IsOverdue
-  /** One replica of each group that has a task which waits for room or for a node. Usually there are none. */
+  /** One replica of each group that has a task which waits for capacity or for a node. Usually there are none. */
   #unsettled: Array<Replica> = []
   readonly #awaited: Turn["awaited"] = new Map()
   readonly #arrivals: Arrivals
@@ -154,7 +154,7 @@ function* gatherGroup(turn: Turn, group: Group): Work<boolean> {
     return false
   }
 
-  // Parts that have a place go first, so that the others know what room is left beside them.
+  // Parts that have a place go first, so that the others know what capacity is left beside them.
   const hasPlace = ({ wanted }: Crew): boolean => wanted.some(({ task, home, data }) => task.NodeID ?? home ?? data)
   const isFree = !hasPlace(whole) && whole.wanted.every(({ preferred }) => preferred === undefined)
   if (isFree && turn.awaitsNodes(whole)) return false
@@ -215,9 +215,9 @@ function bring(turn: Turn, entry: Wanted, part: Crew, info: NodeInfo): void {
   }
   if (awaitsSurvey(tx, task)) return
 
-  // A task waits for room that may never come only if a label has grouped it. Any other is placed like an ordinary
+  // A task waits for capacity that may never come only if a label has grouped it. Any other is placed like an ordinary
   // task, and `why` reports the split.
-  const mayWait = hasKey(turn, entry) || (choice.hasRoom(info, part) && isAboutToFit(info, part))
+  const mayWait = hasKey(turn, entry) || (choice.hasCapacity(info, part) && isAboutToFit(info, part))
   if ((passes || (mayWait && suits(info, request))) && !isKeptFrom(tx, task, info.id)) {
     if (task.NodeID !== info.id) change(tx, task, { NodeID: info.id })
     noteTie(turn, entry)
@@ -228,7 +228,7 @@ function bring(turn: Turn, entry: Wanted, part: Crew, info: NodeInfo): void {
 }
 
 /**
- * Whether a node will soon have room: it has yet to register with a new leader, or a task that is being replaced still
+ * Whether a node will soon have capacity: it has yet to register with a new leader, or a task that is being replaced still
  * holds its ports and reservations.
  */
 const isAboutToFit = ({ id, node }: NodeInfo, { alive }: Crew): boolean =>

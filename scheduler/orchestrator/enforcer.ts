@@ -63,9 +63,13 @@ function* enforce(tx: Transaction, node: Node): Work<void> {
     if (!mayBeAlive(task) || !isToRun(task.DesiredState)) continue
     const { NanoCPUs = 0, MemoryBytes = 0 } = specOf(tx, task)?.Resources?.Reservations ?? {}
     const given = task.GenericResources ?? []
-    const hasRoom = NanoCPUs <= free.cpu && MemoryBytes <= free.memory && generic.choose(offered, given) !== undefined
-    if (!hasRoom || !(meetsConstraints(tx, task, node) || isKeptForMove(tx, task) || isRunningMigration(tx, task))) {
-      reject(tx, task, hasRoom ? { Type: "constraint" } : { Type: "constraint", Detail: "resource reservations" })
+    const hasCapacity =
+      NanoCPUs <= free.cpu && MemoryBytes <= free.memory && generic.choose(offered, given) !== undefined
+    if (
+      !hasCapacity ||
+      !(meetsConstraints(tx, task, node) || isKeptForMove(tx, task) || isRunningMigration(tx, task))
+    ) {
+      reject(tx, task, hasCapacity ? { Type: "constraint" } : { Type: "constraint", Detail: "resource reservations" })
       continue
     }
     free.cpu -= NanoCPUs

@@ -40,9 +40,9 @@ export function* reconcileReplicatedJob(context: ReconcileContext, service: Serv
     slots.add(task.Slot ?? 0)
   }
 
-  const room = Math.min(maxConcurrent - underWay, totalCompletions - completed - underWay)
+  const count = Math.min(maxConcurrent - underWay, totalCompletions - completed - underWay)
   let slot = 0
-  for (let made = 0; made < room; made++) {
+  for (let made = 0; made < count; made++) {
     yield
     while (slots.has(slot)) slot++
     if (slot >= totalCompletions || !context.budget.take()) return

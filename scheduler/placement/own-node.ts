@@ -3,7 +3,7 @@
 // 1. A label pins the task's slot to a node. It waits for that node, however long that takes.
 // 2. Its volumes are on a node, or the outside expects its ports there (returning.ts).
 // 3. Some nodes have more of the files that it bind-mounts than others.
-// 4. Room is kept for it on a node (own-room.ts).
+// 4. Room is kept for it on a node (reserved-capacity.ts).
 // 5. A node has pulled its image for an update, a drain or a job.
 //
 // A database never gets a node on which another server has its directory. Its only replica waits there if that is the
@@ -29,6 +29,7 @@ import { mayMeetHolder } from "../folders/network-storage.ts"
 import { mountingSpec, runsAlone } from "../folders/rules.ts"
 import { barredNodes, ownCopiesOf } from "../volumes/barred-copies.ts"
 import { claimsOfTask } from "../volumes/claims.ts"
+import { type CapacityClaim, promisedNodeOf } from "./capacity-claims.ts"
 import type { NodeFacts } from "./node-facts.ts"
 import type { NodeIndex } from "./node-index.ts"
 import type { NodeInfo } from "./node-info.ts"
@@ -36,7 +37,6 @@ import { Pipeline } from "./pipeline.ts"
 import { nodesPulledAhead } from "./pulled.ts"
 import type { Request } from "./request.ts"
 import { nodesWithMostFiles, nodeWithData, nodeWithImage, nodeWithTies, pullerFor, staysOnNode } from "./returning.ts"
-import { promisedNodeOf, type RoomClaim } from "./room-claims.ts"
 import { Verdicts } from "./waiting.ts"
 
 export type Destination =
@@ -45,9 +45,9 @@ export type Destination =
   | { readonly type: "wait"; readonly reason?: string | undefined }
   | { readonly type: "anywhere" }
 
-/** What the placer knows of the nodes, and of the room that it keeps. */
+/** What the placer knows of the nodes, and of the capacity that it keeps. */
 interface Facts extends NodeFacts {
-  readonly room: { claimOf(task: Task): RoomClaim | undefined }
+  readonly reserved: { claimOf(task: Task): CapacityClaim | undefined }
 }
 
 /** A quick test of whether a task may have a node of its own, which spares most tasks the search. */
@@ -114,9 +114,9 @@ function ownDestination(search: Search, facts: Facts, task: Task, isGroupUndecid
   if (isGroupUndecided) return { type: "wait" }
 
   // Room is kept only where the task fits once others have stopped.
-  const claim = facts.room.claimOf(task)
-  const hasRoom = claim !== undefined && new Pipeline(claim.request).passes(claim.info)
-  if (claim?.mayDisplace && claim.info.isOpen && !hasRoom) return { type: "wait" }
+  const claim = facts.reserved.claimOf(task)
+  const hasCapacity = claim !== undefined && new Pipeline(claim.request).passes(claim.info)
+  if (claim?.mayEvict && claim.info.isOpen && !hasCapacity) return { type: "wait" }
 
   const home =
     nodeWithData(reader, nodes, task, nodeOfVolume) ??
@@ -129,7 +129,7 @@ function ownDestination(search: Search, facts: Facts, task: Task, isGroupUndecid
   const byFiles = nodeWithFiles(search, facts, task)
   if (byFiles.type !== "anywhere") return byFiles
 
-  const promised = claim?.isPromised && hasRoom ? claim.info : undefined
+  const promised = claim?.isPromised && hasCapacity ? claim.info : undefined
   const info = promised ?? nodeWithImage(reader, nodes, task) ?? nodePulledAhead(search, facts, task)
   return info ? { type: "node", info } : { type: "anywhere" }
 }
@@ -172,7 +172,7 @@ function pinnedNode(reader: Reader, nodes: NodeIndex, task: Task, pin: Whereabou
 
 /**
  * Chooses a node by the task's host folders, and by other database servers on its data. Returns "anywhere" if these
- * make no difference between the nodes that have room.
+ * make no difference between the nodes that have capacity.
  */
 function nodeWithFiles(search: Search, facts: NodeFacts, task: Task): Destination {
   const { reader, now } = search

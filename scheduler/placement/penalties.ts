@@ -17,7 +17,7 @@ export const penaltyOf = (request: Request, info: NodeInfo, isOverdue: boolean):
   Number(isOverdue) + 2 * Number(lacksOverlay(request, info))
 
 /**
- * Wraps a ranking so that two kinds of node are used only once no other has room, whatever the placement preferences
+ * Wraps a ranking so that two kinds of node are used only once no other has capacity, whatever the placement preferences
  * say: first overdue nodes, and then those without overlay networks. Nodes that fail together are declared down over
  * several seconds, and the tasks of the first would otherwise go to the rest.
  */

@@ -20,7 +20,7 @@ export class Pipeline {
   }
 
   passes(info: NodeInfo): boolean {
-    return this.isEligible(info) && this.hasRoom(info)
+    return this.isEligible(info) && this.hasCapacity(info)
   }
 
   /** Whether the node passes the filters that do not depend on its tasks. */
@@ -29,8 +29,8 @@ export class Pipeline {
     return !this.#skips?.(info)
   }
 
-  /** Whether an eligible node has room for one more such task. */
-  hasRoom(info: NodeInfo): boolean {
+  /** Whether an eligible node has capacity for one more such task. */
+  hasCapacity(info: NodeInfo): boolean {
     for (const filter of this.#dynamic) if (!filter.check(this.request, info)) return false
     return true
   }
@@ -47,7 +47,7 @@ export class Pipeline {
   }
 }
 
-/** Whether a node can run out of room for such tasks: they reserve resources or host ports, or have a limit per node. */
+/** Whether a node can run out of capacity for such tasks: they reserve resources or host ports, or have a limit per node. */
 export const isBounded = (request: Request): boolean =>
   filters.some((filter) => filter.varies && filter.applies(request))
 

@@ -17,11 +17,11 @@ import type { NodeFacts } from "./node-facts.ts"
 import { NodeIndex } from "./node-index.ts"
 import type { NodeInfo } from "./node-info.ts"
 import { destinationOf, mayHaveOwnNode, Returning, type Search } from "./own-node.ts"
-import { OwnRoom, type RoomDecisions } from "./own-room.ts"
 import { type IsOverdue, withPenalties } from "./penalties.ts"
 import { Pipeline, suits } from "./pipeline.ts"
 import { AvoidingRanking, ClusterRanking, Failures, inMapOrder, type Ranking, type RankingContext } from "./ranking.ts"
 import type { Request } from "./request.ts"
+import { type CapacityDecisions, ReservedCapacity } from "./reserved-capacity.ts"
 import { hasGivenUpOn } from "./returning.ts"
 import { SpreadRanking } from "./spreading.ts"
 import { type Group, Verdicts, Waiting } from "./waiting.ts"
@@ -43,7 +43,7 @@ export interface Unplaced {
   readonly isProvisional?: boolean
 }
 
-export interface Decisions extends RoomDecisions {
+export interface Decisions extends CapacityDecisions {
   readonly placed: ReadonlyArray<Placed>
   readonly unplaced: ReadonlyArray<Unplaced>
 }
@@ -60,8 +60,8 @@ interface Round extends Search {
  * Chooses nodes for pending tasks. It follows the changes of nodes and tasks, reserves resources at once, and writes
  * nothing. Tasks with the same spec form a group, for which the nodes are ranked only once.
  *
- * A pending task is in one of these states. A round takes them in this order, while the room of replicas with data is
- * kept for them (own-room.ts).
+ * A pending task is in one of these states. A round takes them in this order, while the capacity of replicas with data is
+ * kept for them (reserved-capacity.ts).
  *
  * | state       | the task                                            | is looked at                |
  * |-------------|-----------------------------------------------------|-----------------------------|
@@ -75,7 +75,7 @@ export class Placer implements NodeFacts {
   readonly nodes = new NodeIndex()
   readonly failures = new Failures()
   readonly #arrivals: Arrivals
-  readonly room = new OwnRoom(this, (info) => this.#noteFreed(info))
+  readonly reserved = new ReservedCapacity(this, (info) => this.#noteFreed(info))
   readonly #isOverdue: IsOverdue
 
   /** The preassigned tasks, and all groups. */
@@ -106,7 +106,7 @@ export class Placer implements NodeFacts {
   }
 
   note(reader: Reader, now: Instant, change: Applied): void {
-    this.room.note(change)
+    this.reserved.note(change)
     if (change.table === "tasks") {
       this.#noteFailure(reader, now, change)
       // A pending task that was given a node, such as its volumes' home, has to be filed again as preassigned.
@@ -141,7 +141,7 @@ export class Placer implements NodeFacts {
     }
 
     if (!this.#returning.isEmpty) this.#returning.remove(id)
-    this.room.take(reader, id, task)
+    this.reserved.take(reader, id, task)
     if (task?.Status.State !== "pending" || !isDesiredRunning(task) || task.WaitsFor !== undefined) {
       this.#waiting.remove(id)
       return
@@ -167,7 +167,7 @@ export class Placer implements NodeFacts {
   *decide(reader: Reader, now: Instant, ties?: Random): Work<Decisions> {
     const round: Round = { reader, now, ties, placed: [], unplaced: [], nodeOfVolume: new Map() }
 
-    const forRoom = yield* this.room.reserve(reader, now, this.#hasFreedResources)
+    const forCapacity = yield* this.reserved.reserve(reader, now, this.#hasFreedResources)
 
     const changedNodes = this.#changedNodes
     this.#changedNodes = new Set()
@@ -182,9 +182,9 @@ export class Placer implements NodeFacts {
     if (this.#hasFreedResources) yield* this.#retryRefused(round)
     yield* this.#placeUntried(round, untried)
 
-    this.room.release(reader)
+    this.reserved.release(reader)
     if (this.#waiting.isEmpty) this.nodes.changed.clear()
-    return { ...forRoom, placed: round.placed, unplaced: round.unplaced }
+    return { ...forCapacity, placed: round.placed, unplaced: round.unplaced }
   }
 
   nextWake(): Instant | undefined {
@@ -197,7 +197,7 @@ export class Placer implements NodeFacts {
     return { pipeline, spread: this.nodes.spreadOf(serviceId), avoided: this.failures.avoided(specId, now) }
   }
 
-  /** Ranks the nodes for tasks of one kind. `passing`: the only nodes that may have room, if that is known. */
+  /** Ranks the nodes for tasks of one kind. `passing`: the only nodes that may have capacity, if that is known. */
   ranking(now: Instant, request: Request, passing?: ReadonlyArray<NodeInfo>, ties?: Random): Ranking {
     const drawn = ties && inMapOrder([...this.nodes.present()], ties)
     const listed = drawn ?? passing
@@ -235,7 +235,7 @@ export class Placer implements NodeFacts {
       const pipeline = new Pipeline(request)
       const task = reader.get("tasks", id)
       const rival = task && rivalsByNode(reader, task).get(nodeId)
-      const takeBack = this.room.lend(reader, id)
+      const takeBack = this.reserved.lend(reader, id)
       if (task && isKeptFrom(reader, task, nodeId)) explainWait(round, task, folderWaitReason(reader, task, [nodeId]))
       else if (task && rival) explainWait(round, task, rivalWaitReason(reader, task, nodeId, rival))
       else if (pipeline.passes(info)) {
@@ -251,7 +251,7 @@ export class Placer implements NodeFacts {
     for (const id of [...ids]) {
       const task = reader.get("tasks", id)
       if (task === undefined) continue
-      const takeBack = this.room.lend(reader, id)
+      const takeBack = this.reserved.lend(reader, id)
       const destination = destinationOf(round, this, task, this.#returning.isUndecided(id))
       const wasHeld = this.#returning.release(id)
       switch (destination.type) {

@@ -50,7 +50,7 @@ class LevelRanking implements Ranking {
     for (;;) {
       while (this.#at < this.#round.length) {
         const info = this.#round[this.#at++]
-        if (!info || !this.#pipeline.hasRoom(info)) continue
+        if (!info || !this.#pipeline.hasCapacity(info)) continue
         this.#next.push(info)
         return info
       }

@@ -47,7 +47,7 @@ export class Scheduler implements ControlLoop {
 
     const ties = policyOf(turn.tx).breaksTiesInTurn ? undefined : turn.random
     const decisions = yield* this.#placer.decide(turn.tx, turn.now, ties)
-    noteRoom(turn.tx, decisions)
+    recordCapacityDecisions(turn.tx, decisions)
     if (decisions.placed.length + decisions.unplaced.length > 0) yield* this.#write(turn, decisions)
   }
 
@@ -107,14 +107,14 @@ export class Scheduler implements ControlLoop {
   }
 }
 
-/** Writes the answers about room, and starts the moves of the tasks that make way. */
-function noteRoom(tx: Transaction, { answers, departures }: Decisions): void {
+/** Writes the answers about capacity, and starts the moves of the tasks that make way. */
+function recordCapacityDecisions(tx: Transaction, { answers, evictions }: Decisions): void {
   for (const { taskId, answer: Answer } of answers) {
     const task = tx.get("tasks", taskId)
     const For = task?.Room?.For
     if (task) tx.update("tasks", { ...task, Room: (For ?? Answer) === undefined ? undefined : { For, Answer } })
   }
-  for (const { task, to, forServiceId } of departures) {
+  for (const { task, to, forServiceId } of evictions) {
     const MakesWay = { To: to.id, For: tx.get("services", forServiceId)?.Spec.Name ?? "" }
     tx.update("tasks", { ...task, Moving: true, MakesWay })
   }

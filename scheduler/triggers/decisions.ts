@@ -81,8 +81,8 @@ export function stepOfQueued(
   if (Current) return isOverdue ? "drop" : "none"
 
   // The run stops waiting when the next one is due, because only one due time can be queued.
-  const mustMakeRoom = wallTime >= Next
-  return isOverdue || mustMakeRoom || unready.length === 0 ? "start" : "wait"
+  const isNextRunDue = wallTime >= Next
+  return isOverdue || isNextRunDue || unready.length === 0 ? "start" : "wait"
 }
 
 /**

@@ -180,7 +180,7 @@ function expandName(source: string, owner: Owner, version: Version, slot: number
 
 /**
  * The order in which a stack's services are created. Those with reservations and volumes come first, so that no other
- * takes the room beside their data. Services with dependencies keep their place.
+ * takes the capacity beside their data. Services with dependencies keep their place.
  */
 export function creationOrder(services: ReadonlyArray<ServiceSpec>): ReadonlyArray<ServiceSpec> {
   const isEarly = (spec: ServiceSpec): boolean =>

@@ -80,7 +80,7 @@ export function removeCopy(tx: Transaction, record: VolumeRecord, nodeId: string
   if (Move?.State === "installing" || Unconfirmed) return
   endMove(tx, renewed, { Result: "failed", Error: `${ID} was removed on ${hostOf(tx, nodeId)}` })
   const hasUsers = liveUsers(tx, record).length > 0
-  // Whoever removes another volume of that name may be making way for the right one.
+  // Whoever removes another volume of that name may be about to put the right one there.
   const isUnwanted = !hasUsers || (wasUnused && !record.Replaced)
   const isProtected = Fixed && bindingOf(tx, record).policy !== "per-node"
   // A prune also removes the volume of a stopped service. That is no wish to start empty, so the volume counts as

@@ -5,7 +5,7 @@ import type { Reader } from "../../core/store/reader.ts"
 import { slotKey } from "../../core/store/tables.ts"
 import { scan, type Work } from "../../core/work.ts"
 import { detailOf } from "../explain/details.ts"
-import { isEvicted, makeWay } from "../placement/make-way.ts"
+import { findEvictions, isEvicted } from "../placement/eviction.ts"
 import { NodeIndex } from "../placement/node-index.ts"
 import type { NodeInfo } from "../placement/node-info.ts"
 import { Pipeline } from "../placement/pipeline.ts"
@@ -27,7 +27,7 @@ interface Plan {
 
 /**
  * The nodes as they will be once all moves and evictions have ended. It writes nothing: the scheduler evicts the
- * replicas, by the same search, when the move has begun (placement/own-room.ts).
+ * replicas, by the same search, when the move has begun (placement/reserved-capacity.ts).
  */
 export class TargetCapacity {
   readonly #reader: Reader
@@ -83,14 +83,14 @@ export class TargetCapacity {
     for (const [index, request] of requests.entries()) {
       const pipeline = new Pipeline(request)
       // The time only matters for recent failures of tasks, of which this placer knows none.
-      const search = { reader, now: 0, facts: this.#placer, room: this.#indexOf(info) }
-      const fits = pipeline.hasRoom(search.room.get(info.id) ?? info)
-      const departures = pipeline.isEligible(info) && (fits ? [] : yield* makeWay(search, info.id, request))
-      if (!departures) {
+      const search = { reader, now: 0, facts: this.#placer, staying: this.#indexOf(info) }
+      const fits = pipeline.hasCapacity(search.staying.get(info.id) ?? info)
+      const evictions = pipeline.isEligible(info) && (fits ? [] : yield* findEvictions(search, info.id, request))
+      if (!evictions) {
         this.release(move)
         return undefined
       }
-      for (const { task, to, next } of departures) {
+      for (const { task, to, next } of evictions) {
         this.nodes.updateReservation(reader, task.ID, undefined)
         plan.evicted.push(task)
         plan.keys.push(this.#add(`evicted ${task.ID}`, to, next))

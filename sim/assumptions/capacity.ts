@@ -3,7 +3,7 @@ import type { ServiceSpec } from "../../core/model/index.ts"
 import { constraintsOf } from "../../scheduler/placement/constraint.ts"
 import { type AssumedNodes, constraintsOn, isOnlyOn } from "./constraints.ts"
 import { nodesOf } from "./nodes.ts"
-import { type Room, reserved, resources, tasksOf, tasksThatFit } from "./room.ts"
+import { type Capacity, reserved, resources, tasksOf, tasksThatFit } from "./resources.ts"
 
 const managers = 3
 /** The numbers of workers to try. A stack that needs more than the last probably has a typo. */
@@ -33,11 +33,11 @@ export function guessedNodes({ services }: StackSpecs): AssumedNodes {
   return { nodes: nodesOf(managers, 3), assumed: [] }
 }
 
-function fits(services: ReadonlyArray<ServiceSpec>, workers: number, size: Room): boolean {
+function fits(services: ReadonlyArray<ServiceSpec>, workers: number, size: Capacity): boolean {
   const all = managers + workers
   const placeOf = new Map(services.map((spec) => [spec, JSON.stringify(constraintsOf(spec.TaskTemplate))]))
   const unconstrained = services.filter((spec) => placeOf.get(spec) === "[]")
-  const hasRoom = (sharing: ReadonlyArray<ServiceSpec>, nodes: number): boolean =>
+  const hasCapacity = (sharing: ReadonlyArray<ServiceSpec>, nodes: number): boolean =>
     resources.every(
       (one) => sharing.reduce((sum, spec) => sum + tasksOf(spec) * reserved(spec, one), 0) <= nodes * size[one],
     )
@@ -55,8 +55,8 @@ function fits(services: ReadonlyArray<ServiceSpec>, workers: number, size: Room)
       return false
     // More workers do not help a service that is constrained to managers or to one host.
     return isOnOneHost || isOnlyOn("manager", spec)
-      ? each > 0 && hasRoom(alike, isPinned ? 1 : managers)
-      : tasksOf(spec) <= each * nodes && hasRoom(alike, isPinned ? Math.max(1, ...alike.map(tasksOf)) : nodes)
+      ? each > 0 && hasCapacity(alike, isPinned ? 1 : managers)
+      : tasksOf(spec) <= each * nodes && hasCapacity(alike, isPinned ? Math.max(1, ...alike.map(tasksOf)) : nodes)
   }
   // A node has one name, and one value of each label, so each different value needs another node.
   const wanted = [...new Set(services.flatMap((spec) => demands(spec, "node.hostname", "node.labels")))].map(
@@ -65,6 +65,6 @@ function fits(services: ReadonlyArray<ServiceSpec>, workers: number, size: Room)
   return (
     wanted.every((key) => wanted.filter((other) => other === key).length <= all) &&
     services.every(hasPlaces) &&
-    hasRoom(services, all)
+    hasCapacity(services, all)
   )
 }

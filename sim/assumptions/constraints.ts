@@ -6,7 +6,7 @@ import { pluginsOf, type Role } from "../../core/model/node.ts"
 import { type Constraint, constraintsOf, nodeMatches } from "../../scheduler/placement/constraint.ts"
 import type { Plugin } from "../docker/engine/description.ts"
 import { attributesOf, type PlannedNode } from "./nodes.ts"
-import { type Room, reserved, tasksOf, tasksThatFit } from "./room.ts"
+import { type Capacity, reserved, tasksOf, tasksThatFit } from "./resources.ts"
 import { statement } from "./words.ts"
 
 /** The constraints of a service whose key is one of these, or begins with it and a dot. */
@@ -39,10 +39,10 @@ export interface FixedParts {
   readonly names?: ReadonlyArray<string>
 }
 
-/** A node, with the room that the services before this one have left on it. */
+/** A node, with the capacity that the services before this one have left on it. */
 interface Place {
   node: PlannedNode
-  room: Room
+  capacity: Capacity
   /** The constraints of the services that count on this node. */
   readonly promised: Array<Constraint>
   /** The constraints that the node meets only because it was given their value. */
@@ -63,7 +63,7 @@ export function satisfyConstraints(
     const { NanoCPUs = 0, MemoryBytes = 0 } = attributesOf(node).Description.Resources ?? {}
     return {
       node: plugins.length === 0 ? node : { ...node, plugins },
-      room: { NanoCPUs, MemoryBytes },
+      capacity: { NanoCPUs, MemoryBytes },
       promised: [],
       given: [],
     }
@@ -110,14 +110,14 @@ interface Demand {
 const placesOf = ({ constraints }: Demand, places: ReadonlyArray<Place>): ReadonlyArray<Place> =>
   places.filter(({ node }) => meets(constraints, node))
 
-/** Gives values to nodes until those that meet a service's constraints have room for it. */
+/** Gives values to nodes until those that meet a service's constraints have capacity for it. */
 function provide(demand: Demand, places: ReadonlyArray<Place>, limits: Limits): void {
   const { spec, constraints } = demand
   const tasks = modeOf(spec) === "replicated" ? Math.max(1, tasksOf(spec)) : 1
   const chosen = [...placesOf(demand, places)]
-  const isFull = (): boolean => chosen.reduce((sum, { room }) => sum + tasksThatFit(spec, room), 0) < tasks
+  const isFull = (): boolean => chosen.reduce((sum, { capacity }) => sum + tasksThatFit(spec, capacity), 0) < tasks
   for (const place of isFull() ? candidatesFor(constraints, places, limits) : []) {
-    const isNeeded = isFull() && (chosen.length === 0 || tasksThatFit(spec, place.room) > 0)
+    const isNeeded = isFull() && (chosen.length === 0 || tasksThatFit(spec, place.capacity) > 0)
     if (!isNeeded || !give(demand, place, limits)) continue
     // Values that some node had already say where the service belongs, so it spreads only over new ones.
     if (chosen.length === 0)
@@ -166,7 +166,7 @@ function candidatesFor(
 function occupy(spec: ServiceSpec, tasks: number, places: ReadonlyArray<Place>): void {
   const bySize = places
     .toReversed()
-    .map((place) => ({ place, most: tasksThatFit(spec, place.room) }))
+    .map((place) => ({ place, most: tasksThatFit(spec, place.capacity) }))
     .sort((a, b) => Math.sign(a.most - b.most) || 0)
   let left = tasks
   for (const [i, { place, most }] of bySize.entries()) {
@@ -174,8 +174,8 @@ function occupy(spec: ServiceSpec, tasks: number, places: ReadonlyArray<Place>):
     if (count === 0) continue
     left -= count
     place.promised.push(...constraintsOf(spec.TaskTemplate))
-    const rest = (one: keyof Room): number => place.room[one] - count * reserved(spec, one)
-    place.room = { NanoCPUs: rest("NanoCPUs"), MemoryBytes: rest("MemoryBytes") }
+    const rest = (one: keyof Capacity): number => place.capacity[one] - count * reserved(spec, one)
+    place.capacity = { NanoCPUs: rest("NanoCPUs"), MemoryBytes: rest("MemoryBytes") }
   }
 }
 

@@ -5,7 +5,7 @@ import { counted } from "../../core/counted.ts"
 import { serverOfService } from "../../core/model/data/servers.ts"
 import { modeOf, type ServiceSpec } from "../../core/model/index.ts"
 import { constraintsOn, isOnlyOn } from "./constraints.ts"
-import { reserved, tasksOf, tasksPerNode } from "./room.ts"
+import { reserved, tasksOf, tasksPerNode } from "./resources.ts"
 import { inWords, statement } from "./words.ts"
 
 /** The names, roles, number and sizes of the nodes that a stack needs. */
@@ -57,9 +57,12 @@ const cpus = (nano: number): string => counted(Number((nano / 1e9).toFixed(2)), 
 const memory = (bytes: number): string =>
   bytes < 2 ** 30 ? `${Math.ceil(bytes / 2 ** 20)} MiB` : `${Math.ceil((10 * bytes) / 2 ** 30) / 10} GiB`
 
-/** The room that a stack's reservations take in all, and the most that one task takes. */
+/** The capacity that a stack's reservations take in all, and the most that one task takes. */
 function reservations(services: ReadonlyArray<ServiceSpec>): ReadonlyArray<string> {
-  const room = (combine: (amounts: ReadonlyArray<number>) => number, times: (spec: ServiceSpec) => number): string => {
+  const capacity = (
+    combine: (amounts: ReadonlyArray<number>) => number,
+    times: (spec: ServiceSpec) => number,
+  ): string => {
     const [nano = 0, bytes = 0] = (["NanoCPUs", "MemoryBytes"] as const).map((one) =>
       combine(services.map((spec) => times(spec) * reserved(spec, one))),
     )
@@ -67,12 +70,12 @@ function reservations(services: ReadonlyArray<ServiceSpec>): ReadonlyArray<strin
   }
   const sum = (amounts: ReadonlyArray<number>): number => amounts.reduce((total, one) => total + one, 0)
   const isGlobal = (spec: ServiceSpec): boolean => modeOf(spec) === "global"
-  const all = room(sum, (spec) => (isGlobal(spec) ? 0 : tasksOf(spec)))
-  const most = room(
+  const all = capacity(sum, (spec) => (isGlobal(spec) ? 0 : tasksOf(spec)))
+  const most = capacity(
     (amounts) => Math.max(0, ...amounts),
     (spec) => (isGlobal(spec) ? 0 : Math.min(1, tasksOf(spec))),
   )
-  const each = room(sum, (spec) => Number(isGlobal(spec)))
+  const each = capacity(sum, (spec) => Number(isGlobal(spec)))
   return [
     ...(all
       ? [`the nodes have ${all} free for reservations${most === all ? "" : `, and one task takes up to ${most}`}`]

@@ -125,7 +125,7 @@ describe.skipIf((missingDockerd() ?? missingRealImages()) !== undefined)("on rea
       async () => (await drydock("node ls")).match(/Down/g)?.length === 3,
       slowly,
     )
-    // The database's node returns first, when all other replicas are looking for room.
+    // The database's node returns first, when all other replicas are looking for capacity.
     for (const n of [home, ...workers.filter((other) => other !== home)]) await restorePower(fleet, n)
 
     await allRun()

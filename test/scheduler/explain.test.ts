@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { complete } from "../../core/work.ts"
-import { capacity, roomFor } from "../../scheduler/explain/capacity.ts"
+import { capacity, spareCapacityFor } from "../../scheduler/explain/capacity.ts"
 import { explainTask } from "../../scheduler/explain/explain.ts"
 import { globally, replicas, World } from "./world.ts"
 
@@ -181,16 +181,16 @@ describe("capacity", () => {
     world.node("node1", { cpus: 7 })
     world.node("node2", { cpus: 5 })
     const id = world.create("web", wanting(cpus))
-    const room = complete(roomFor(world.store, world.now, world.service(id)))
-    expect(room.Unlimited).toBe(false)
-    world.scale(id, 1 + room.Fit + 3)
-    expect(world.tasks(id).filter((task) => task.NodeID !== undefined)).toHaveLength(1 + room.Fit)
+    const spare = complete(spareCapacityFor(world.store, world.now, world.service(id)))
+    expect(spare.Unlimited).toBe(false)
+    world.scale(id, 1 + spare.Fit + 3)
+    expect(world.tasks(id).filter((task) => task.NodeID !== undefined)).toHaveLength(1 + spare.Fit)
   })
 
   it("is unlimited for a service that reserves nothing", () => {
     const world = new World()
     world.nodes(1)
     const id = world.create("web")
-    expect(complete(roomFor(world.store, world.now, world.service(id)))).toEqual({ Fit: 0, Unlimited: true })
+    expect(complete(spareCapacityFor(world.store, world.now, world.service(id)))).toEqual({ Fit: 0, Unlimited: true })
   })
 })

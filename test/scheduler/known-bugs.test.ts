@@ -109,14 +109,14 @@ describe("known bugs of the real thing", () => {
     })
   })
 
-  it("moby#32999: a pending task is tried again whenever something may have made room", () => {
-    const makesRoom: ReadonlyArray<readonly [string, (world: World, ballast: string) => void]> = [
+  it("moby#32999: a pending task is tried again whenever something may have freed capacity", () => {
+    const freesCapacity: ReadonlyArray<readonly [string, (world: World, ballast: string) => void]> = [
       ["a task ends", (world, ballast) => world.remove(ballast)],
       ["a node joins", (world) => world.node("node2", { cpus: 1 })],
       ["a node is active again", (world) => world.availability("paused", "active")],
       ["a node is back", (world) => world.up("away")],
     ]
-    for (const [what, make] of makesRoom) {
+    for (const [what, make] of freesCapacity) {
       const world = new World()
       world.node("node1", { cpus: 1 })
       world.node("paused", { cpus: 1 })

@@ -83,7 +83,7 @@ export const containerNameLabel = "drydock.container-name"
 export const noRetryLabel = "drydock.no-retry"
 
 /**
- * Marks a service whose order `start-first` is only a default: an old task stops first if there is no room for both.
+ * Marks a service whose order `start-first` is only a default: an old task stops first if there is no capacity for both.
  */
 export const mayStopFirstLabel = "drydock.may-stop-first"
 

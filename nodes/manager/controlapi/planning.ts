@@ -4,7 +4,7 @@ import type { Reader } from "../../../core/store/reader.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
 import { each, type Work } from "../../../core/work.ts"
 import { beginParting, partings } from "../../../scheduler/drains/parting.ts"
-import { type Capacity, capacity, roomFor } from "../../../scheduler/explain/capacity.ts"
+import { type Capacity, capacity, spareCapacityFor } from "../../../scheduler/explain/capacity.ts"
 import { type Explanation, explainTask } from "../../../scheduler/explain/explain.ts"
 import { type Plan, planOf } from "../../../scheduler/plan/plan.ts"
 import { execute, rebalancing } from "../../../scheduler/rebalance.ts"
@@ -40,8 +40,8 @@ export function* showCapacity(context: ControlContext, service: string | undefin
   if (service === undefined) return Result.succeed({ Nodes })
   const found = resolve(context.tx, "services", service)
   if (Result.isFailure(found)) return Result.fail(found.failure)
-  const room = yield* roomFor(context.tx, context.now, found.success)
-  return Result.succeed({ Nodes, Service: { Name: found.success.Spec.Name, ...room } })
+  const spare = yield* spareCapacityFor(context.tx, context.now, found.success)
+  return Result.succeed({ Nodes, Service: { Name: found.success.Spec.Name, ...spare } })
 }
 
 export interface Rebalanced {

@@ -15,8 +15,8 @@ import type { ControlRequest } from "./request.ts"
 import { resolve } from "./resolve.ts"
 
 /**
- * The IDs of the nodes that could take another task of a service, the best first. If none has room now, it returns the
- * eligible nodes, which may have room later.
+ * The IDs of the nodes that could take another task of a service, the best first. If none has capacity now, it returns the
+ * eligible nodes, which may have capacity later.
  */
 export function* pullTargets({ tx }: ControlContext, name: string): Work<Answer<ReadonlyArray<string>>> {
   const placer = new Placer()

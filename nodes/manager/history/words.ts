@@ -53,7 +53,7 @@ export function describeIncident({ Type, Node, ExitCode, WasKilled, Detail, Gap 
     case "node-returned":
       return `${node} came back with the earlier task still running`
     case "rebalance":
-      return Detail ? `${Detail} needed its room${on}, beside its data` : "the cluster was rebalanced"
+      return Detail ? `${Detail} needed its capacity${on}, beside its data` : "the cluster was rebalanced"
     case "volume-moved":
       return `its volume ${Detail} had to leave ${node}`
     case "volume-imported":

@@ -8,7 +8,7 @@ import { isEqualSpec } from "../../spec-equality.ts"
 import { canRunOn } from "../../volumes/users.ts"
 
 /** Whether a task has to stay with its data, and its service now asks for resources or host ports that it lacks. */
-export function needsMoreRoom(reader: Reader, service: Service, old: Task): boolean {
+export function needsMoreCapacity(reader: Reader, service: Service, old: Task): boolean {
   if (old.SpecVersion.Index === service.SpecVersion.Index || old.Slot === undefined) return false
   const has = requestOf(reader, old, "")
   const wants = nextRequestOf(reader, service)
@@ -17,9 +17,9 @@ export function needsMoreRoom(reader: Reader, service: Service, old: Task): bool
     wants.nanoCpus > has.nanoCpus ||
     wants.hostPorts.some((port) => !has.hostPorts.includes(port)) ||
     (wants.generic.length > 0 && !isEqualSpec(wants.generic, has.generic))
-  if (!asksMore || !policyOf(reader).keepsRoom) return false
+  if (!asksMore || !policyOf(reader).reservesCapacity) return false
 
-  // If the new spec excludes the node, or no longer has the data, its room does not matter.
+  // If the new spec excludes the node, or no longer has the data, its capacity does not matter.
   const next = reader.get("specs", specId(service.ID, service.SpecVersion)) && {
     ...old,
     SpecVersion: service.SpecVersion,

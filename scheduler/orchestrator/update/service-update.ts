@@ -61,7 +61,7 @@ export class ServiceUpdate {
   /** Whether the last monitor period is over, but it is not known yet whether all tasks have survived. */
   #isOvertime = false
   #stopped = false
-  /** The last replacement that could not get its image or its room. */
+  /** The last replacement that could not get its image or enough capacity. */
   #rejected: Task | undefined
   #rejection: Rejection | undefined
   /**
@@ -126,10 +126,10 @@ export class ServiceUpdate {
     const active: Array<SlotUpdate> = []
     const keep = (slot: SlotUpdate) => slot.phase !== "done" && active.push(slot)
     yield* each(this.#active, (slot) => keep(advanceSlot(context, slot)))
-    const room = this.#rollout.parallelism === 0 ? this.#dirty : this.#rollout.parallelism
+    const parallelism = this.#rollout.parallelism === 0 ? this.#dirty : this.#rollout.parallelism
     let started = 0
     for (const slot of this.#queue) {
-      if (active.length >= room || this.#rejection) break
+      if (active.length >= parallelism || this.#rejection) break
       keep(startSlot(context, slot))
       started++
       yield

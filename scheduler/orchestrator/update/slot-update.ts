@@ -12,10 +12,10 @@ import { isBeingCopied, wasMoved } from "../../volumes/binding.ts"
 import { mayGetTask } from "../nodes.ts"
 import { givenUp, type Slot, updatableTasksInSlot } from "../slots.ts"
 import type { DelayedStarts } from "../starts.ts"
+import { lacksCapacityForBoth, requestCapacity, taskInTheWay } from "./capacity.ts"
 import { updateSettingsOf } from "./config.ts"
 import { isTaskDirty } from "./dirty.ts"
 import { prefetch, rejectReplacement } from "./prefetch.ts"
-import { askForRoom, lacksRoomBeside, taskInTheWay } from "./room.ts"
 
 /** Progress of one slot's update. */
 export type SlotUpdate =
@@ -28,7 +28,7 @@ export type SlotUpdate =
   /** Waiting until the slot's volumes have been copied. */
   | { readonly phase: "held"; readonly slot: string }
   /**
-   * The old task keeps running while room is found for the new one, and its node pulls the new image. It also does
+   * The old task keeps running while capacity is found for the new one, and its node pulls the new image. It also does
    * `until` a drain's replacements serve.
    */
   | { readonly phase: "preparing"; readonly slot: string; readonly until?: Instant }
@@ -46,7 +46,7 @@ export interface SlotContext {
   onTaskCreated(taskId: string): void
   /** Called when a task has started running, or has failed before that. */
   onTaskStarted(taskId: string): void
-  /** Called when this task could not get its image or its room, so that its slot keeps the old task. */
+  /** Called when this task could not get its image or its capacity, so that its slot keeps the old task. */
   onTaskRejected(task: Task): void
 }
 
@@ -66,10 +66,10 @@ export function startSlot(context: SlotContext, slot: string, wasPreparing = fal
     return watch(context, { phase: "coming-up", slot, taskId: existing.ID, startFirst: false })
   }
   const outdated = existing ? undefined : updatable.find(isDesiredRunning)
-  const room = outdated ? askForRoom(tx, context.service, outdated) : "ready"
-  if (room === "waiting") return { phase: "preparing", slot }
-  if (outdated && room !== "ready") {
-    context.onTaskRejected(rejectReplacement(context.turn, context.service, outdated, room))
+  const capacity = outdated ? requestCapacity(tx, context.service, outdated) : "ready"
+  if (capacity === "waiting") return { phase: "preparing", slot }
+  if (outdated && capacity !== "ready") {
+    context.onTaskRejected(rejectReplacement(context.turn, context.service, outdated, capacity))
     return { phase: "done" }
   }
   // Start-first falls back to stop-first if both tasks would write to the same data, or do not fit on their node
@@ -77,7 +77,7 @@ export function startSlot(context: SlotContext, slot: string, wasPreparing = fal
   const isInTheWay = (task: Task): boolean =>
     task.Serves !== undefined ||
     mustStopFirst(tx, context.service, task) ||
-    (!existing && lacksRoomBeside(tx, context.service, task))
+    (!existing && lacksCapacityForBoth(tx, context.service, task))
   const wantsStartFirst = context.startFirst || updatable.some((task) => isEvictedStartFirst(tx, context.service, task))
   const startFirst = wantsStartFirst && !updatable.some(isInTheWay)
   const own = startFirst === context.startFirst ? context : { ...context, startFirst }
@@ -172,7 +172,7 @@ function watch(context: SlotContext, update: SlotUpdate & { readonly phase: "com
       stopOthers(context, tx.find("tasks", "slot", update.slot).filter(isReplaced), task.ID)
     return finish(context, update.slot)
   }
-  if (task && isDesiredRunning(task)) return update.startFirst ? makeRoom(context, update, task) : update
+  if (task && isDesiredRunning(task)) return update.startFirst ? stopOldTaskIfNeeded(context, update, task) : update
   if (task?.NodeID !== undefined && !policyOf(tx).followsReplacements) return update
   // The task was given up before it ran, because its node was lost or its slot removed: wait for its replacement instead.
   const successor = tx
@@ -182,7 +182,7 @@ function watch(context: SlotContext, update: SlotUpdate & { readonly phase: "com
 }
 
 /** Falls back from start-first to stopping the old task, if its replacement cannot be placed otherwise. */
-function makeRoom(context: SlotContext, update: SlotUpdate, next: Task): SlotUpdate {
+function stopOldTaskIfNeeded(context: SlotContext, update: SlotUpdate, next: Task): SlotUpdate {
   const { turn, service } = context
   const old = taskInTheWay(turn.tx, service, next)
   if (old === undefined) return update

@@ -31,7 +31,7 @@ const quiet_ms = seconds(60)
 
 /**
  * Ends all faults except slow CPUs, and checks what must then come about: replicas match and stay so, tasks that wait
- * for room are placed, updates and removals finish, the engines run exactly the wanted tasks, managers agree, and a
+ * for capacity are placed, updates and removals finish, the engines run exactly the wanted tasks, managers agree, and a
  * change of leader moves nothing. Returns what is wrong, if anything.
  */
 export function checkEventually(cluster: Cluster, watch: Monitor, runUntil: RunUntil): string | undefined {
@@ -176,7 +176,7 @@ const mended = (spec: ServiceSpec): ServiceSpec => ({
 /** Describes the first thing that has not settled yet, if any. */
 export function unsettled(store: ClusterStore): string | undefined {
   for (const task of store.all("tasks")) {
-    if (!isWanted(task) && !isTerminal(task.Status.State) && !(task.DesiredState === "complete" && hasNoRoom(task)))
+    if (!isWanted(task) && !isTerminal(task.Status.State) && !(task.DesiredState === "complete" && lacksCapacity(task)))
       return `task ${task.ID} has the desired state ${task.DesiredState} and is still ${task.Status.State}`
     if (task.DesiredState === "ready") return `task ${task.ID} is still in its start delay`
   }
@@ -192,8 +192,8 @@ function unsettledService(store: ClusterStore, service: Service): string | undef
   const wanted = store.find("tasks", "service", service.ID).filter(isWanted)
   // An update waits for its tasks to come up, as long as that takes.
   if (state === "updating" || state === "rollback_started")
-    return wanted.some(hasNoRoom) ? undefined : `update is ${state}`
-  const unfinished = wanted.find((task) => task.Status.State !== "running" && !hasNoRoom(task))
+    return wanted.some(lacksCapacity) ? undefined : `update is ${state}`
+  const unfinished = wanted.find((task) => task.Status.State !== "running" && !lacksCapacity(task))
   if (unfinished) return `task ${unfinished.ID} is ${unfinished.Status.State} (${unfinished.Status.Err ?? "no error"})`
   const outdated = wanted.find((task) => !hasImageOf(store, service, task) && task.Status.State !== "running")
   if (outdated) return `task ${outdated.ID} has an old spec`
@@ -208,14 +208,14 @@ function unsettledService(store: ClusterStore, service: Service): string | undef
 }
 
 /**
- * Describes a job that lacks completions. One with tasks that wait for room cannot get further, and counts as settled.
+ * Describes a job that lacks completions. One with tasks that wait for capacity cannot get further, and counts as settled.
  */
 function unfinishedJob(store: ClusterStore, { ID, JobStatus }: Service, total: number): string | undefined {
   const tasks = store
     .find("tasks", "service", ID)
     .filter((task) => task.JobIteration?.Index === JobStatus?.JobIteration.Index)
   const completed = tasks.filter((task) => task.Status.State === "complete").length
-  if (tasks.some(hasNoRoom)) return undefined
+  if (tasks.some(lacksCapacity)) return undefined
   // A node that comes back may have completed what was given to another one meanwhile.
   return completed >= total ? undefined : `${completed} of ${total} completions`
 }
@@ -228,9 +228,9 @@ const hasImageOf = (store: ClusterStore, service: Service, task: Task): boolean 
   specOf(store, task)?.ContainerSpec?.Image === service.Spec.TaskTemplate.ContainerSpec?.Image
 
 /**
- * Whether the task is pending with an error, as when no node has room. That counts as settled, since it reports why.
+ * Whether the task is pending with an error, as when no node has capacity. That counts as settled, since it reports why.
  */
-const hasNoRoom = ({ Status }: Task): boolean =>
+const lacksCapacity = ({ Status }: Task): boolean =>
   Status.State === "pending" && Status.Err !== undefined && Status.Err !== ""
 
 const tasksOf = (store: ClusterStore): ReadonlyMap<string, Task> =>

@@ -11,7 +11,7 @@ import { latestOf } from "../../../scheduler/tasks.ts"
 import { hostOf } from "../../../scheduler/volumes/records.ts"
 import { taskLabel } from "../../cluster/convergence/tasks.ts"
 import { isWanted } from "../cluster/checkers/tasks.ts"
-import { eligibleNodes, nodeWithRoom } from "./room.ts"
+import { eligibleNodes, nodeWithCapacity } from "./capacity.ts"
 import { hasLongDelays, type Scene } from "./scene.ts"
 
 /**
@@ -89,8 +89,8 @@ function idleTask(scene: Scene, service: Service, task: Task): string | undefine
   if (Status.State === "new" && Status.Err) return undefined
   if (Status.State === "pending") {
     const isBound = isHeldByData(store, service) || companionsOf(store, service).length > 0
-    const node = isBound ? undefined : nodeWithRoom(scene, task)
-    return node && `${label} is pending, although ${hostOf(store, node.ID)} has room for it`
+    const node = isBound ? undefined : nodeWithCapacity(scene, task)
+    return node && `${label} is pending, although ${hostOf(store, node.ID)} has capacity for it`
   }
 
   if (DesiredState === "ready" && hasLongDelays(service)) return undefined

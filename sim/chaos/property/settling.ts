@@ -20,7 +20,7 @@ const quiet_ms: Millis = seconds(10)
 
 /**
  * Decides when a cluster has done all that it will do: it has converged, or nothing is under way and its problems stay
- * the same. So a task that waits for its data or for room is settled, and so is a crash loop.
+ * the same. So a task that waits for its data or for capacity is settled, and so is a crash loop.
  */
 export class Settling {
   readonly #cluster: Cluster

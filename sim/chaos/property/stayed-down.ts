@@ -5,8 +5,8 @@ import { mayElect, quorumProblem } from "../../cluster/convergence/hosts.ts"
 import { conditionOf } from "../../cluster/convergence/services.ts"
 import { containerRuns } from "../../cluster/convergence/tasks.ts"
 import type { World } from "../../world/world.ts"
+import { eligibleNodes } from "../liveness/capacity.ts"
 import { isHeldByData } from "../liveness/missing.ts"
-import { eligibleNodes } from "../liveness/room.ts"
 import { listHosts } from "./host-tour.ts"
 
 /** A service that had no running replica when the cluster had settled without a host. */
@@ -60,7 +60,7 @@ function whyDown(world: World, store: ClusterStore, service: Service, lost: stri
   if (slots.some(({ next }) => next?.WaitsFor)) return "it waits for its data"
   if (eligibleNodes({ store, alive }, service.Spec.TaskTemplate).length === 0)
     return "no other node meets its constraints"
-  if (isUnplaced) return isHeldByData(store, service) ? "it waits for its data" : "no other node has room for it"
+  if (isUnplaced) return isHeldByData(store, service) ? "it waits for its data" : "no other node has capacity for it"
   if (service.Hold) return "it waits for a service that it depends on"
   if (reasons.some(({ type }) => type === "given-up")) return "its restart policy allows no new task"
   return reasons.some(({ type }) => type === "failing") ? "its new tasks fail" : undefined

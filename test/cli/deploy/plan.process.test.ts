@@ -200,7 +200,7 @@ describe("a service that fits on a node only once", () => {
   it.each([{ replicas: 2 }, { mode: "global" }])("stops first in a deploy and in a rollback: %j", async (deploy) => {
     const { shop, save } = await crowded(1, deploy)
     save(2)
-    expect(await shop.deploys()).toContain("app (no room for both)")
+    expect(await shop.deploys()).toContain("app (no capacity for both)")
     expect(await shop.deploys()).toContain("no changes")
     expect((await shop.run("stack", "rollback", "shop")).code).toBe(0)
     save(3, 0.6, { command: "false" })
@@ -211,7 +211,7 @@ describe("a service that fits on a node only once", () => {
   it("starts first while one node is free", async () => {
     const { shop, save } = await crowded(2, { replicas: 2 })
     save(2)
-    expect(await shop.deploys()).not.toContain("no room")
+    expect(await shop.deploys()).not.toContain("no capacity")
     for (const slot of [1, 2]) {
       const [old, next] = shop.started(`app.${slot}`)
       expect(startOf(next)).toBeLessThan(endOf(old))

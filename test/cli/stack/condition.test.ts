@@ -66,7 +66,11 @@ const situations: ReadonlyArray<readonly [string, ServiceState, string, "not reh
   ["attempts that run out", "down", "image: nosuch/app, deploy: { restart_policy: { max_attempts: 1, delay: 1s } }"],
   ["too little memory", "degraded", server("resources: { reservations: { memory: 900G } }")],
   ["too few CPUs", "degraded", server("resources: { reservations: { cpus: '900' } }")],
-  ["a global service without room", "degraded", server("mode: global, resources: { reservations: { memory: 900G } }")],
+  [
+    "a global service without capacity",
+    "degraded",
+    server("mode: global, resources: { reservations: { memory: 900G } }"),
+  ],
   ["too few nodes for a host port", "degraded", server("replicas: 3", hostPort)],
   ["too few nodes for one replica on each", "degraded", server("replicas: 3, placement: { max_replicas_per_node: 1 }")],
   ["a constraint that no node meets", "degraded", server(nowhere), "not rehearsed"],

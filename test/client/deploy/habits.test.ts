@@ -529,13 +529,13 @@ describe("a single replica", () => {
     expect(hostOf(shop)).toBe(first)
   })
 
-  it("stops first rather than leave a node that has no room for two", async () => {
+  it("stops first rather than leave a node that has no capacity for two", async () => {
     const shop = new Checkout({ workers: 2 })
     const memory = Number(await runs(shop, "node inspect -f {{.Description.Resources.MemoryBytes}} worker1"))
     const keys = { ...socket, deploy: { resources: { reservations: { memory: `${memory * 0.75}` } } } }
     await release(shop, keys, 1)
     const first = hostOf(shop)
-    expect(await release(shop, keys, 2)).toContain("app (no room for both)")
+    expect(await release(shop, keys, 2)).toContain("app (no capacity for both)")
     expect(hostOf(shop)).toBe(first)
   })
 

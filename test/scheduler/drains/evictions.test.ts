@@ -1,11 +1,11 @@
-// docs/reference/volumes.md, "Room beside the data": a drain frees capacity on the node that a volume moves to.
+// docs/reference/volumes.md, "Reserved capacity beside the data": a drain frees capacity on the node that a volume moves to.
 
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { seconds } from "../../../core/instant.ts"
 import { isServing } from "../../../scheduler/tasks.ts"
 import { answerOrders } from "../../../scheduler/volumes/planned.ts"
-import { fewestMoves, type Lodging } from "../../../testbed/suites/stacks/room.ts"
+import { fewestMoves, type HostLoad } from "../../../testbed/suites/stacks/capacity.ts"
 import { on, StackWorld } from "../../nodes/manager/stacks/stack-world.ts"
 
 const GiB = 2 ** 30
@@ -70,12 +70,12 @@ it("in every placement of a small cluster, a drained database runs if some node 
   for (let placement = 0; placement < names.length ** replicas.length; placement++) {
     const places = replicas.map((_, at) => Math.floor(placement / names.length ** at) % names.length)
     const hosts = capacities.map(
-      (memory, node): Lodging => ({
+      (memory, node): HostLoad => ({
         memoryBytes: memory * GiB,
-        tenants: replicas.flatMap((shape, at) => (places[at] === node ? { ...demandOf(shape), mayMove: true } : [])),
+        tasks: replicas.flatMap((shape, at) => (places[at] === node ? { ...demandOf(shape), mayMove: true } : [])),
       }),
     )
-    if (hosts.some((host) => host.tenants.reduce((sum, one) => sum + one.memoryBytes, 0) > host.memoryBytes)) continue
+    if (hosts.some((host) => host.tasks.reduce((sum, one) => sum + one.memoryBytes, 0) > host.memoryBytes)) continue
 
     for (const wanted of [
       { memory: 5, hasPort: true },

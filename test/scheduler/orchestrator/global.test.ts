@@ -129,7 +129,7 @@ describe("a global service", () => {
     expect(nodesOf(world, id)).toEqual(["a", "b"])
   })
 
-  it("reports why a task is pending without the prefix 'no suitable node', and runs it when there is room", () => {
+  it("reports why a task is pending without the prefix 'no suitable node', and runs it when there is capacity", () => {
     const world = new World()
     world.node("small", { cpus: 1 })
     const id = world.create("agent", {
@@ -145,7 +145,7 @@ describe("a global service", () => {
     expect(nodesOf(world, id)).toEqual(["small"])
   })
 
-  it("gets the room that other tasks leave on its node", () => {
+  it("gets the capacity that other tasks leave on its node", () => {
     const world = new World()
     const reserving = {
       TaskTemplate: { ContainerSpec: { Image: "app:1" }, Resources: { Reservations: { NanoCPUs: 1e9 } } },

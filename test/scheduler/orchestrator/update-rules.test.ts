@@ -77,7 +77,7 @@ describe("an update to an image that has to be pulled", () => {
   ])("%s: %s", expectUpdate)
 })
 
-describe("a start-first update without room for two tasks", () => {
+describe("a start-first update without capacity for two tasks", () => {
   const large = { ...startFirst, ...template({ Resources: { Reservations: { MemoryBytes: 10e9 } } }) }
   const mayStopFirst = () =>
     web({ ...large, Labels: { [mayStopFirstLabel]: "true" } }, 1)

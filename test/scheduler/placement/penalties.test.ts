@@ -2,7 +2,7 @@ import { expect, it } from "vitest"
 import { replicas, World } from "../world.ts"
 
 it.each([
-  ["no task of an overlay network while another node has room", { Networks: [{ Target: "back" }] }, 0],
+  ["no task of an overlay network while another node has capacity", { Networks: [{ Target: "back" }] }, 0],
   ["the tasks that fit nowhere else", { Networks: [{ Target: "back" }], Placement: { MaxReplicas: 3 } }, 1],
   ["its share of the tasks that need no overlay", {}, 2],
 ])("a host without overlay networks gets %s", (_, template, expected) => {

@@ -76,7 +76,7 @@ class Rounds extends World {
 
 const status = (State: TaskStatus["State"]): TaskStatus => ({ Timestamp: "2030-01-01T00:00:00Z", State })
 
-/** A node has room for one such task. */
+/** A node has capacity for one such task. */
 const large = { Resources: { Reservations: { MemoryBytes: 10e9 } } }
 const onNode1 = { NodeID: "node1" }
 const running = (NodeID: string) => ({ NodeID, Status: status("running") })
@@ -148,7 +148,7 @@ describe("a task that fits nowhere", () => {
 
   it.each<Row>([
     ["is not given the same reason again", "nothing", (rounds) => refused(rounds).label("node1", { a: "b" })],
-    ["takes the room of a task that was deleted", "b1 goes to node2", (rounds) => refused(rounds).set("a2")],
+    ["takes the capacity of a task that was deleted", "b1 goes to node2", (rounds) => refused(rounds).set("a2")],
   ])("%s: %s", expectRound)
 })
 
@@ -176,7 +176,7 @@ describe("a task of a group", () => {
     [
       "keeps its last reason meanwhile",
       "nothing",
-      (rounds) => rounds.add("a1", {}, { Status: { ...status("pending"), Err: "no room" } }).hold("a1"),
+      (rounds) => rounds.add("a1", {}, { Status: { ...status("pending"), Err: "no capacity" } }).hold("a1"),
     ],
     [
       "goes anywhere if its group does not care",
@@ -211,7 +211,7 @@ it("a task that asks for no generic resources gets no list of them", () => {
   expect(new Rounds().add("a1").decide().placed).toMatchObject([{ generic: undefined }])
 })
 
-it("a global service's task takes the room of a service that was removed", () => {
+it("a global service's task takes the capacity of a service that was removed", () => {
   const world = new World({ ingress: false })
   world.nodes(1)
   const TaskTemplate = { ContainerSpec: { Image: "app:1" }, ...large }

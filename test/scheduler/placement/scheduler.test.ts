@@ -107,7 +107,7 @@ describe("the reason that a task is pending, as Swarm words it", () => {
     )
   })
 
-  it("goes away when there is room, and the task is placed", () => {
+  it("goes away when there is capacity, and the task is placed", () => {
     const world = new World()
     world.node("node1", { cpus: 2 })
     const big = world.create("big", reserving(2, 0))

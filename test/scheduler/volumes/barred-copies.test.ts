@@ -61,7 +61,7 @@ describe("a database that has its own copy of a protected volume", () => {
     expect(nodesOf(world.after(60))).toEqual(["node2"])
   })
 
-  it("is advised to get that node back, and not to make room", () => {
+  it("is advised to get that node back, and not to free capacity", () => {
     const world = apart()
     world.availability("node2", "drain")
     expect(problemsOf(world.after(60))).toMatchObject([

@@ -19,7 +19,7 @@ function describeMove({ Move, Stuck, LastMove }: VolumeRecord): string {
   return error ? `${state}: ${error}` : state
 }
 
-/** A node has room for only one such task. */
+/** A node has capacity for only one such task. */
 const large = { resources: { reservations: { memory: "10G" } } }
 
 function expectMove(_: string, expected: string, story: Story): void {
@@ -96,7 +96,7 @@ describe("volumes without a target", () => {
       (world) => reopened(world).after(0.5).label("node2", { a: "b" }).after(0.5),
     ],
     [
-      "move when their service needs less room",
+      "move when their service needs less capacity",
       copying,
       (world) => fillNode2(world).drain().after(5).deployStack({ db: database() }).after(1),
     ],
@@ -171,9 +171,9 @@ describe("an attempt", () => {
       (world) => world.drain().reports("From", { state: "converged" }, ["data"]),
     ],
     ["fails when its target goes down", "waiting: node2 is down", (world) => world.drain().down("node2")],
-    ["keeps its room on the target", "stopping to node2", (world) => fillNode2(world.drain()).reach("stopping")],
+    ["keeps its capacity on the target", "stopping to node2", (world) => fillNode2(world.drain()).reach("stopping")],
     [
-      "stops no task if its target has lost that room",
+      "stops no task if its target has lost that capacity",
       "waiting: node2: 9 GiB short",
       (world) => shrinkNode2(world.drain()).join("node3").reach("stopping"),
     ],

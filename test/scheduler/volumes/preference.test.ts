@@ -115,7 +115,7 @@ it("services that share an unprotected volume start on one node, and leave a los
   expect(hosts()).toHaveLength(1)
 })
 
-it.each(["worker1", "worker2"])("a stack's other services do not take the room beside the data on %s", (home) => {
+it.each(["worker1", "worker2"])("a stack's other services do not take the capacity beside the data on %s", (home) => {
   const cluster = new Cluster({ seed: 1, managers: 1, workers: 2 })
   cluster.pause("manager1")
   cluster.createService(withTask(withVolume("s_db", undefined, "s_data"), pinnedTo(home)))
@@ -132,7 +132,7 @@ it.each(["worker1", "worker2"])("a stack's other services do not take the room b
   expect(cluster.running("s_db").map((task) => cluster.hostOf(task))).toEqual([home])
 })
 
-it.each([1, 2, 3])("a release leaves room for a protected service while its volume is checked: seed %d", (seed) => {
+it.each([1, 2, 3])("a release leaves capacity for a protected service while its volume is checked: seed %d", (seed) => {
   const cluster = new Cluster({ seed, managers: 1, workers: 2 })
   const large = "resources: {reservations: {memory: 5G}}"
   const app = `{image: nginx, deploy: {replicas: 2, ${large}}}`

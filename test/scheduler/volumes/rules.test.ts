@@ -21,7 +21,7 @@ describe("the status of a volume", () => {
     [{ NotLocal: true }, "it has a driver or options, so tasks are not bound to it"],
     [{ Policy: "follow", Home: undefined, ...copy("foreign") }, "no home: choose a copy with 'drydock volume use'"],
     [{ Home: "gone" }, "its home is removed"],
-    [{ Stuck: "no room" }, "cannot move: no room"],
+    [{ Stuck: "no capacity" }, "cannot move: no capacity"],
     [{ ...protectedVolume, Home: "node2" }, "out of reach for shop_db, whose constraints exclude the home"],
     [{ CopyOf: "x" }, ""],
     [{ CopyOf: "x", ...unused }, "a rollback's copy of x; remove it there when you no longer need it"],

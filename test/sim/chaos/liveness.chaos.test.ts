@@ -157,7 +157,7 @@ it.each<[string, object, object?]>([
   ["moves with its data", { volumes: ["data:/data"], deploy: { labels: ["drydock.volume=follow"] } }],
   ["needs every host", { ports: [{ target: 80, published: 80, mode: "host" }], deploy: { replicas: 5 } }],
   [
-    "has no room to start first",
+    "has no capacity to start first",
     { deploy: { replicas: 5, placement: { max_replicas_per_node: 1 }, update_config: { order: "start-first" } } },
   ],
   ["never restarts", { deploy: { replicas: 3, restart_policy: { condition: "none" } } }],

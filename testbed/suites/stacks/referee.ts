@@ -4,7 +4,7 @@
  * - rows: the database, the app's first replica and two writers apart start only on files that have every row which they have acknowledged.
  * - old copy: so does each single task that mounts the app's volume.
  * - one server: no agent starts a server beside another on the same files, nor a second replica of the database.
- * - room: after the faults, the database and the app run if some placement of the replicas without data lets them.
+ * - capacity: after the faults, the database and the app run if some placement of the replicas without data lets them.
  * - no needless wait: a task without data of its own, and without reservations, gets a node as soon as one is open.
  * - all run: after the faults, each service has all its containers.
  */
@@ -20,7 +20,7 @@ import type { World } from "../../../sim/world/world.ts"
 import { describeOn, filesOf, listRunning, type Running } from "../writers/containers.ts"
 import { servicesOf } from "../writers/operations.ts"
 import { dataTarget, serverImage } from "../writers/project.ts"
-import { type Demand, fewestMoves, type Lodging } from "./room.ts"
+import { type Demand, fewestMoves, type HostLoad } from "./capacity.ts"
 import { type Layout, logs, uploads, withoutData, writersApart } from "./stack.ts"
 
 const isServer = ({ spec }: Running): boolean => spec.Image?.startsWith(serverImage) ?? false
@@ -93,9 +93,9 @@ export class Referee {
   crowdedOut(): string | undefined {
     const running = listRunning(this.#world)
     const specs = new Map(servicesOf(this.#world).map(({ Spec }) => [Spec.Name, Spec]))
-    const lodgingOf = (host: Host): Lodging => ({
+    const loadOf = (host: Host): HostLoad => ({
       memoryBytes: host.size.MemoryBytes,
-      tenants: running
+      tasks: running
         .filter((one) => one.host === host)
         .map(({ container, service = "" }) => ({
           ...demandOf(container.Request.spec, specs.get(service)),
@@ -109,8 +109,8 @@ export class Referee {
       if (running.some((one) => one.service === name && isFirstReplica(one))) continue
       const homes = this.#hostsWithRows(writer)
       const movesFor = (home: Host): number => {
-        const others = this.#world.hosts.filter((host) => host !== home).map(lodgingOf)
-        return fewestMoves(lodgingOf(home), others, demandOf(spec.TaskTemplate, spec))
+        const others = this.#world.hosts.filter((host) => host !== home).map(loadOf)
+        return fewestMoves(loadOf(home), others, demandOf(spec.TaskTemplate, spec))
       }
       // The files do not show which of several complete copies is the home, so each of them has to hold the replica.
       const moves = Math.max(...homes.map(movesFor))

@@ -85,7 +85,7 @@ const addCompanion: Aim = ({ world, n, m, host }) => {
   return exists ? { do: "force-update", service: spec.Name } : { do: "create-service", spec }
 }
 
-/** Cuts the power of all hosts. Two get it back at once, so that the tasks of the others look for room there. */
+/** Cuts the power of all hosts. Two get it back at once, so that the tasks of the others look for capacity there. */
 const cutPower: Aim = (choice) => {
   const hosts = choice.world.hosts.map(({ name }) => name)
   const first = [findContainer(choice)?.host.name ?? choice.host, nth(hosts, choice.m) ?? choice.host]
@@ -185,7 +185,7 @@ function settle({ cluster, layout }: Scene, referee: Referee, runUntil: RunUntil
   act(remove(world, [renamed, ...companions("").map(({ Name }) => Name)]))
   runUntil(() => referee.crowdedOut() === undefined, minutes(3))
   const crowdedOut = referee.crowdedOut()
-  if (crowdedOut !== undefined) referee.fail("room", crowdedOut)
+  if (crowdedOut !== undefined) referee.fail("capacity", crowdedOut)
 
   act(stackOf(layout).map((spec) => ({ do: "update-service", service: spec.Name, spec })))
   runUntil(() => referee.shortfall() === undefined, minutes(3))

@@ -4,7 +4,7 @@ import { isTerminal, type Task } from "../../../../core/model/task.ts"
 import { type Reader, specOf } from "../../../../core/store/reader.ts"
 import { companionsOf } from "../../../../scheduler/groups/graph.ts"
 import { hostOf } from "../../../../scheduler/volumes/records.ts"
-import { nodeWithRoom } from "../../liveness/room.ts"
+import { nodeWithCapacity } from "../../liveness/capacity.ts"
 import type { Checker, CommittedEntry, ObservedEngines } from "../observation.ts"
 import { cycle_ms_max } from "../overdue-nodes.ts"
 import { isAlive, isAssignment, isWanted } from "./tasks.ts"
@@ -32,7 +32,7 @@ export class ReplicasSpread implements Checker {
     const hasNewLeader = changes.some(({ table, after }) => table === "nodes" && after?.Status.State === "unknown")
     if (isFilled || hasNewLeader) this.#suspicion = undefined
 
-    // Nodes that this entry changes are no alternative, because they may have got their room only after the decision.
+    // Nodes that this entry changes are no alternative, because they may have got their capacity only after the decision.
     const changed = new Set<string | undefined>()
     for (const { table, id, before, after } of changes) {
       if (table === "nodes") changed.add(id)
@@ -52,7 +52,7 @@ export class ReplicasSpread implements Checker {
       const empty = [...store.all("nodes")]
         .filter(({ ID }) => !changed.has(ID) && !overdue.includes(ID) && !this.#failed.has(`${task.ServiceID} ${ID}`))
         .filter((node) => isFreeFor(store, node, task) && kindOf(node) === kindOf(store.get("nodes", NodeID)))
-      const better = nodeWithRoom({ store, alive: new Set(empty.map(({ ID }) => ID)) }, unplaced)
+      const better = nodeWithCapacity({ store, alive: new Set(empty.map(({ ID }) => ID)) }, unplaced)
       // A task that still waits for a node may have a claim to the empty one.
       if (!better || [...store.all("tasks")].some((other) => isWanted(other) && !other.NodeID)) continue
       const what = `task ${task.ID} joins a replica on ${hostOf(store, NodeID)}, although ${hostOf(store, better.ID)} has none`
@@ -76,7 +76,7 @@ function mayRunAnywhere(reader: Reader, task: Task): boolean {
 
 /**
  * Whether the node has no replica of the task's service, and no task that waits for it and may have a claim to its
- * room.
+ * capacity.
  */
 const isFreeFor = (reader: Reader, node: Node, { ServiceID }: Task): boolean =>
   reader

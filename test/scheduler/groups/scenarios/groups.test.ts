@@ -66,7 +66,7 @@ describe("services still spread", () => {
     expect(site.hosts()).toEqual(hostNames)
   })
 
-  it("if no node has room for a proxy and its app", async () => {
+  it("if no node has capacity for a proxy and its app", async () => {
     const large = { deploy: { resources: { reservations: { cpus: "3" } } } }
     const services = { proxy: { ...proxy, ...large }, app: { ...app, ...large } }
     const { site, text } = await deployed(services, { NanoCPUs: 4e9 })

@@ -184,7 +184,7 @@ it("a filter that refuses long faults gets short losses", () => {
 
 it.each([
   ["it waits for its data", { app: database }],
-  ["no other node has room for it", { app: nginx(large), other: nginx(large) }],
+  ["no other node has capacity for it", { app: nginx(large), other: nginx(large) }],
   ["no other node meets its constraints", { app: nginx({ placement: { constraints: ["node.hostname == worker2"] } }) }],
   ["the managers have no quorum", { app: nginx({ placement: { constraints: ["node.role == manager"] } }) }],
   ["its restart policy allows no new task", { app: nginx({ restart_policy: { condition: "none" } }) }],

@@ -26,9 +26,9 @@ it.each(["rows", "one server"])("managers and nodes that guard only projects are
   expectFound(checker, 5)
 })
 
-it("a scheduler that keeps no room beside the data is found", () => {
-  vi.mocked(policy.policyOf).mockReturnValue({ ...policy.policies.drydock, keepsRoom: false })
-  expectFound("room", 100)
+it("a scheduler that reserves no capacity beside the data is found", () => {
+  vi.mocked(policy.policyOf).mockReturnValue({ ...policy.policies.drydock, reservesCapacity: false })
+  expectFound("capacity", 100)
 })
 
 it("a scheduler that silently holds back the replacements of a service without data is found", () => {

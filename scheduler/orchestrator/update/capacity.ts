@@ -10,25 +10,25 @@ import { slotKey } from "../../../core/store/tables.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
 import { allowsOverlap } from "../../data/sharing.ts"
 import { nextNodeOf } from "../../data/whereabouts.ts"
+import { hasRequestedCapacity } from "../../placement/capacity-claims.ts"
 import { NodeIndex } from "../../placement/node-index.ts"
 import { Pipeline } from "../../placement/pipeline.ts"
 import { staysOnNode } from "../../placement/returning.ts"
-import { isAskedForRoom } from "../../placement/room-claims.ts"
 import { Verdicts } from "../../placement/waiting.ts"
 import { isDesiredRunning, recordSpec } from "../../tasks.ts"
 import { obstacleToMove } from "../../volumes/move-steps.ts"
 import { hostOf } from "../../volumes/records.ts"
-import { needsMoreRoom } from "./growth.ts"
+import { needsMoreCapacity } from "./growth.ts"
 import { isUnderWay } from "./status.ts"
 
 /**
- * Asks the scheduler for room beside a task's data, before the task is stopped for a larger replacement. Others make way
+ * Asks the scheduler for capacity beside a task's data, before the task is stopped for a larger replacement. Others make way
  * meanwhile, or its volumes move. If neither helps, this returns why.
  */
-export function askForRoom(tx: Transaction, service: Service, old: Task): "ready" | "waiting" | Incident {
+export function requestCapacity(tx: Transaction, service: Service, old: Task): "ready" | "waiting" | Incident {
   if (old.SpecVersion.Index !== service.SpecVersion.Index) recordSpec(tx, service)
-  if (!needsMoreRoom(tx, service, old)) return "ready"
-  if (!isAskedForRoom(service, old)) {
+  if (!needsMoreCapacity(tx, service, old)) return "ready"
+  if (!hasRequestedCapacity(service, old)) {
     tx.update("tasks", { ...old, Room: { For: service.SpecVersion.Index } })
     return "waiting"
   }
@@ -60,7 +60,7 @@ export function taskInTheWay(reader: Reader, service: Service, next: Task): Task
 }
 
 /** Whether the task's replacement belongs on the same node, and fits there only in its place. */
-export function lacksRoomBeside(tx: Transaction, service: Service, old: Task): boolean {
+export function lacksCapacityForBoth(tx: Transaction, service: Service, old: Task): boolean {
   const { Spec } = service
   const mustStay = allowsOverlap(Spec) || (Spec.Labels?.[mayStopFirstLabel] && staysOnNode(Spec) && !old.Moving)
   if (!mustStay || !policyOf(tx).knowsVolumes) return false
@@ -82,7 +82,7 @@ function lackOn(reader: Reader, next: Task, nodeId: string, without?: Task): str
   const nodes = new NodeIndex()
   const node = reader.get("nodes", nodeId)
   if (node) nodes.putNode(asRegistered(node))
-  // Tasks that are stopping reserve nothing here, because they will make room by themselves.
+  // Tasks that are stopping reserve nothing here, because they will free capacity by themselves.
   for (const task of reader.find("tasks", "node", nodeId))
     if (isDesiredRunning(task) && task.ID !== without?.ID) nodes.updateReservation(reader, task.ID, task)
   const info = nodes.get(nodeId)

@@ -1,7 +1,7 @@
 /*
- * Finds out where a replica needs room that it does not hold. The first row that applies decides.
+ * Finds out where a replica needs capacity that it does not hold. The first row that applies decides.
  *
- * | the replica                        | claims room on                               | others make way   |
+ * | the replica                        | claims capacity on                               | others make way   |
  * |------------------------------------|----------------------------------------------|-------------------|
  * | makes way for another              | the node that was found for it               | no                |
  * | has volumes that are moving        | their target                                 | `isForcedToMove`  |
@@ -42,14 +42,14 @@ import { isBounded, suits } from "./pipeline.ts"
 import { nextRequestOf, type Request } from "./request.ts"
 import { hasOtherReplica, preferredPlaces } from "./returning.ts"
 
-export interface RoomClaim {
+export interface CapacityClaim {
   readonly task: Task
   readonly info: NodeInfo
   readonly request: Request
-  /** Set if the room is for the task's replacement, which its update waits to create. */
+  /** Set if the capacity is for the task's replacement, which its update waits to create. */
   readonly isAsked?: boolean
   /** Set if replicas without data make way. */
-  readonly mayDisplace?: boolean
+  readonly mayEvict?: boolean
   /** Set if the replica's volumes are moving to this node. Its task gets no answer, because that is about their home. */
   readonly isMoveTarget?: boolean
   /** Set if the replica has no node of its own, and is to go to this one. */
@@ -62,18 +62,18 @@ export function promisedNodeOf(reader: Reader, task: Task): string | undefined {
   return reader.find("tasks", "slot", slotKey(task)).find((other) => other.MakesWay && mayBeAlive(other))?.MakesWay?.To
 }
 
-/** Whether the running update of a task's service waits to learn whether there is room for its replacement. */
-export const isAskedForRoom = (service: Service, { Room }: Task): boolean =>
+/** Whether the running update of a task's service waits to learn whether there is capacity for its replacement. */
+export const hasRequestedCapacity = (service: Service, { Room }: Task): boolean =>
   Room?.For === service.SpecVersion.Index && isUnderWay(service)
 
-/** Whether a task, or the replacement that its update asks for, cannot get room on the node with its data. */
-export const lacksRoom = (service: Service, task: Task): boolean =>
+/** Whether a task, or the replacement that its update asks for, cannot get capacity on the node with its data. */
+export const lacksCapacity = (service: Service, task: Task): boolean =>
   task.Room?.Answer === "lacking" &&
   isDesiredRunning(task) &&
-  (task.Room.For === undefined ? !mayBeAlive(task) : isAskedForRoom(service, task))
+  (task.Room.For === undefined ? !mayBeAlive(task) : hasRequestedCapacity(service, task))
 
 /** A quick test of whether a task may have a claim. Tasks whose volumes are moving are found through those. */
-export function mayClaimRoom(reader: Reader, nodes: NodeIndex, task: Task): boolean {
+export function mayClaimCapacity(reader: Reader, nodes: NodeIndex, task: Task): boolean {
   if (task.Slot === undefined || task.JobIteration !== undefined) return false
   if (!isDesiredRunning(task) || isTerminal(task.Status.State)) return false
   if (task.Room?.For !== undefined || task.MakesWay) return true
@@ -82,15 +82,15 @@ export function mayClaimRoom(reader: Reader, nodes: NodeIndex, task: Task): bool
 }
 
 /**
- * One function for each replica that returns its claim, in the order in which room is handed out. A claim is found
- * only in its turn, because the choice for a new volume depends on the room that is kept by then.
+ * One function for each replica that returns its claim, in the order in which capacity is handed out. A claim is found
+ * only in its turn, because the choice for a new volume depends on the capacity that is kept by then.
  */
 export function* claimsAmong(
   reader: Reader,
   now: Instant,
   facts: NodeFacts,
   taskIds: Iterable<string>,
-): Work<ReadonlyArray<() => RoomClaim | undefined>> {
+): Work<ReadonlyArray<() => CapacityClaim | undefined>> {
   const bySlot = new Map<string, Task>()
   const moving = tasksOfMoves(reader).filter((task) => task.Slot !== undefined && task.JobIteration === undefined)
   yield* each([...moving, ...Array.from(taskIds, (id) => reader.get("tasks", id))], (task) => {
@@ -100,7 +100,7 @@ export function* claimsAmong(
     if (!(mayBeAlive(task) && others.some(isDesiredRunning))) bySlot.set(slotKey(task), task)
   })
 
-  // A replica that restarts comes before one that has been waiting for room, or has yet to run.
+  // A replica that restarts comes before one that has been waiting for capacity, or has yet to run.
   const turns = Array.from(bySlot.values(), (task) => ({ task, isBack: lastNodeOf(reader, task) !== undefined }))
   const rank = ({ task, isBack }: (typeof turns)[number]): number =>
     Number(task.Room?.For !== undefined) * 2 + Number(!isBack || task.Room?.Answer === "lacking")
@@ -108,17 +108,17 @@ export function* claimsAmong(
   return turns.map((turn) => () => claimOf(reader, now, facts, turn.task))
 }
 
-function claimOf(reader: Reader, now: Instant, facts: NodeFacts, task: Task): RoomClaim | undefined {
+function claimOf(reader: Reader, now: Instant, facts: NodeFacts, task: Task): CapacityClaim | undefined {
   const { nodes } = facts
   const service = reader.get("services", task.ServiceID)
   if (service === undefined) return undefined
-  const isAsked = isAskedForRoom(service, task)
-  // A task that has a node claims room only for its replacement.
+  const isAsked = hasRequestedCapacity(service, task)
+  // A task that has a node claims capacity only for its replacement.
   const isForNext = isAsked || (mayBeAlive(task) && !isPaused(service))
   const request = isForNext ? nextRequestOf(reader, service) : nodes.requestOf(reader, task)
   if (!isAsked && !isBounded(request)) return undefined
 
-  function on(nodeId: string | undefined, fields: Partial<RoomClaim> = {}): RoomClaim | undefined {
+  function on(nodeId: string | undefined, fields: Partial<CapacityClaim> = {}): CapacityClaim | undefined {
     const info = nodes.get(nodeId ?? "")
     if (info?.node?.Status.State !== "ready" || !(isAsked || suits(info, request))) return undefined
     return isAsked || !rivalsByNode(reader, task).has(info.id) ? { task, info, request, ...fields } : undefined
@@ -127,23 +127,23 @@ function claimOf(reader: Reader, now: Instant, facts: NodeFacts, task: Task): Ro
   const promised = promisedNodeOf(reader, task)
   if (promised !== undefined) return on(promised, { isPromised: true })
   const target = moveTargetOf(reader, task)
-  if (target !== undefined) return on(target, { isMoveTarget: true, mayDisplace: isForcedToMove(reader, task) })
-  if (isAsked) return on(nextNodeOf(reader, task), { isAsked, mayDisplace: true })
+  if (target !== undefined) return on(target, { isMoveTarget: true, mayEvict: isForcedToMove(reader, task) })
+  if (isAsked) return on(nextNodeOf(reader, task), { isAsked, mayEvict: true })
   if (mayBeAlive(task)) return undefined
 
-  // A task with an error waits for something else than room, such as its disk.
+  // A task with an error waits for something else than capacity, such as its disk.
   const isHeld = task.WaitsFor !== undefined && task.Status.Err !== undefined
   const mayStartOn = (nodeId: string): boolean =>
     !isHeld && reader.get("nodes", nodeId)?.Spec.Availability !== "drain" && !isKeptFrom(reader, task, nodeId)
   const required = requiredNodeOf(reader, task)
-  if (required !== undefined) return on(required, { mayDisplace: mayStartOn(required) })
+  if (required !== undefined) return on(required, { mayEvict: mayStartOn(required) })
   if (isHeld) return undefined
   if (task.NodeID !== undefined) return on(task.NodeID)
 
   const [preferred] = preferredPlaces(reader, task)
   const info = nodes.get(preferred?.nodeId ?? "")
   if (info?.isOpen && !(preferred?.isShared && hasOtherReplica(reader, info, task)))
-    return on(info.id, { mayDisplace: needsItsNode(reader, task) && mayStartOn(info.id) })
+    return on(info.id, { mayEvict: needsItsNode(reader, task) && mayStartOn(info.id) })
   const isNew = requiredVolumes(reader, task).length > 0
   return isNew ? on(facts.ranking(now, request).next()?.id, { isPromised: true }) : undefined
 }

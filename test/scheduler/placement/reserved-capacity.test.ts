@@ -1,8 +1,8 @@
-// docs/reference/volumes.md, "Room beside the data".
+// docs/reference/volumes.md, "Reserved capacity beside the data".
 
 import { describe, expect, it } from "vitest"
 import { specOf } from "../../../core/store/reader.ts"
-import { fewestMoves } from "../../../testbed/suites/stacks/room.ts"
+import { fewestMoves } from "../../../testbed/suites/stacks/capacity.ts"
 import { problemsOf } from "../../nodes/diagnosis/diagnosed.ts"
 import { on, StackWorld } from "../../nodes/manager/stacks/stack-world.ts"
 
@@ -41,29 +41,29 @@ function startedOnFirst(services: Record<string, object>, ...others_GiB: Readonl
   return world.after(1)
 }
 
-it("in every placement of a small cluster, a replica with data runs if it can, and the fewest others make way", () => {
+it("in every placement of a small cluster, a replica with data runs if it can, and the fewest others are evicted", () => {
   const names = ["node1", "node2", "node3"]
   const capacities = [8, 4, 3]
-  const tenants = [
+  const stateless = [
     { memory: 3, hasPort: false },
     { memory: 2, hasPort: false },
     { memory: 2, hasPort: true },
     { memory: 1, hasPort: false },
   ]
-  const demandOf = ({ memory, hasPort }: (typeof tenants)[number]) => ({
+  const demandOf = ({ memory, hasPort }: (typeof stateless)[number]) => ({
     memoryBytes: memory * GiB,
     hostPorts: hasPort ? [80] : [],
   })
   const outcomes = new Set<number>()
 
-  for (let placement = 0; placement < names.length ** tenants.length; placement++) {
-    const places = tenants.map((_, at) => Math.floor(placement / names.length ** at) % names.length)
+  for (let placement = 0; placement < names.length ** stateless.length; placement++) {
+    const places = stateless.map((_, at) => Math.floor(placement / names.length ** at) % names.length)
     const [home, ...others] = capacities.map((memory, node) => ({
       memoryBytes: memory * GiB,
-      tenants: tenants.flatMap((tenant, at) => (places[at] === node ? { ...demandOf(tenant), mayMove: true } : [])),
+      tasks: stateless.flatMap((other, at) => (places[at] === node ? { ...demandOf(other), mayMove: true } : [])),
     }))
     const isFull = (host: NonNullable<typeof home>) =>
-      host.tenants.reduce((sum, one) => sum + one.memoryBytes, 0) > host.memoryBytes
+      host.tasks.reduce((sum, one) => sum + one.memoryBytes, 0) > host.memoryBytes
     if (home === undefined || others.some(isFull)) continue
 
     for (const wanted of [
@@ -75,14 +75,14 @@ it("in every placement of a small cluster, a replica with data runs if it can, a
       const stack = (pins: boolean) => ({
         data: { ...data, deploy: { ...data.deploy, replicas: 0 } },
         ...Object.fromEntries(
-          tenants.map(({ memory, hasPort }, at) => [
+          stateless.map(({ memory, hasPort }, at) => [
             `t${at}`,
             { ...web(memory, pins ? on(names[places[at] ?? 0] ?? "") : {}), ...(hasPort && hostPort) },
           ]),
         ),
       })
       world.deployStack(stack(true)).after(10).deployStack(stack(false)).after(10)
-      const tasks = () => tenants.flatMap((_, at) => world.runningOf(`t${at}`).map(({ ID }) => ID))
+      const tasks = () => stateless.flatMap((_, at) => world.runningOf(`t${at}`).map(({ ID }) => ID))
       const before = tasks()
 
       world.setReplicas("data", 1).after(60)
@@ -91,12 +91,12 @@ it("in every placement of a small cluster, a replica with data runs if it can, a
       expect({
         places,
         runs: nodesOf(world, "data"),
-        tenants: tasks().length,
+        stateless: tasks().length,
         moved: tasks().filter((id) => !before.includes(id)).length,
       }).toEqual({
         places,
         runs: Number.isFinite(moves) ? ["node1"] : [],
-        tenants: tenants.length,
+        stateless: stateless.length,
         moved: Number.isFinite(moves) ? moves : 0,
       })
     }
@@ -104,7 +104,7 @@ it("in every placement of a small cluster, a replica with data runs if it can, a
   expect([...outcomes].sort()).toEqual([0, 1, 2, 3, Number.POSITIVE_INFINITY])
 })
 
-describe("the room of a replica with data", () => {
+describe("the capacity of a replica with data", () => {
   const postgres = (mount: string) => ({ ...db(4, {}, mount), image: "postgres:17" })
 
   it.each([
@@ -176,11 +176,11 @@ describe("the room of a replica with data", () => {
   })
 })
 
-describe("making way", () => {
+describe("eviction", () => {
   const stays = { labels: { "drydock.volume": "stay" } }
-  function crowded(tenant: object): StackWorld {
+  function crowded(other: object): StackWorld {
     const world = startedOnFirst({ data: db(4, stays) })
-    world.deployStack({ data: db(4, { ...stays, replicas: 0 }), tenant }).after(10)
+    world.deployStack({ data: db(4, { ...stays, replicas: 0 }), other }).after(10)
     return withMemory(world, "node2", 8).setReplicas("data", 1).after(30)
   }
 
@@ -192,16 +192,16 @@ describe("making way", () => {
     ["a one-shot", web(6, { restart_policy: { condition: "none" } }), false],
     ["a global service", web(6, { mode: "global" }), false],
     ["another replica with data", db(6, {}, "other:/data"), false],
-  ])("by %s (%j) happens: %s", (_, tenant, leaves) => {
-    const world = crowded(tenant)
+  ])("by %s (%j) happens: %s", (_, other, leaves) => {
+    const world = crowded(other)
     const stays = world
-      .tasks(world.named("tenant").ID)
+      .tasks(world.named("other").ID)
       .some(({ NodeID, Status }) => NodeID === "node1" && Status.State === "running")
     expect([nodesOf(world, "data").length, stays]).toEqual(leaves ? [1, false] : [0, true])
   })
 
-  it("names the service that needed the room", () => {
-    const [task] = crowded(web(6)).runningOf("tenant")
+  it("names the service that needed the capacity", () => {
+    const [task] = crowded(web(6)).runningOf("other")
     expect(task?.Cause).toEqual({ Type: "rebalance", Node: "node1", Detail: "shop_data" })
   })
 })
@@ -210,7 +210,7 @@ describe("an update that reserves more", () => {
   const reservedBy = (world: StackWorld) =>
     world.runningOf("data").map((task) => (specOf(world.store, task)?.Resources?.Reservations?.MemoryBytes ?? 0) / GiB)
 
-  it("gets its room from others, and leaves the data where it is", () => {
+  it("gets its capacity from others, and leaves the data where it is", () => {
     const world = startedOnFirst({ data: db(2), web: web(2, { replicas: 3 }) }, 16)
     world.deployStack({ data: db(5), web: web(2, { replicas: 3 }) }).after(60)
     expect([nodesOf(world, "data"), reservedBy(world), nodesOf(world, "web")]).toEqual([

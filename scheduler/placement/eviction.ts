@@ -18,15 +18,15 @@ import { isBounded, Pipeline } from "./pipeline.ts"
 import { nextRequestOf, type Request } from "./request.ts"
 
 /** A task that could leave its node. */
-interface Tenant {
+interface Evictable {
   readonly task: Task
   readonly request: Request
   /** What its replacement would need. A task keeps an earlier spec if only the placement has changed. */
   readonly next: Request
 }
 
-/** A task that makes way, and the node that has room for it. */
-export interface Departure extends Tenant {
+/** A task that makes way, and the node that has capacity for it. */
+export interface Eviction extends Evictable {
   readonly to: NodeInfo
 }
 
@@ -35,7 +35,7 @@ interface Search {
   readonly now: Instant
   readonly facts: NodeFacts
   /** An index of only the crowded node, with the tasks that would stay. */
-  readonly room: NodeIndex
+  readonly reserved: NodeIndex
 }
 
 /** The most choices that one search tries. Bounds cut nearly all of them, unless the other nodes are almost full. */
@@ -50,10 +50,10 @@ export const isFreeToMove = (reader: Reader, service: Service): boolean =>
   companionsOf(reader, service).length === 0
 
 /** Whether a service's tasks may be replaced to make way. One that is never restarted runs once, like a job. */
-const mayMakeWay = (reader: Reader, service: Service): boolean =>
+const mayBeEvicted = (reader: Reader, service: Service): boolean =>
   service.Spec.TaskTemplate.RestartPolicy?.Condition !== "none" && !service.Hold && isFreeToMove(reader, service)
 
-/** Whether a task still has its room, but an update is about to replace it on another node. */
+/** Whether a task still has its capacity, but an update is about to replace it on another node. */
 export function isAboutToLeave(reader: Reader, task: Task): boolean {
   const service = task.MakesWay && isDesiredRunning(task) ? reader.get("services", task.ServiceID) : undefined
   return service !== undefined && !isPaused(service)
@@ -64,13 +64,18 @@ export const isEvicted = (reader: Reader, task: Task): boolean =>
   task.MakesWay !== undefined && mayBeAlive(task) && (!isDesiredRunning(task) || isAboutToLeave(reader, task))
 
 /** The tasks that have to leave the node so that `wanted` fits, or undefined if no choice of them would do. */
-export function* makeWay(search: Search, nodeId: string, wanted: Request): Work<ReadonlyArray<Departure> | undefined> {
-  const { reader, room } = search
-  const info = room.get(nodeId)
+export function* findEvictions(
+  search: Search,
+  nodeId: string,
+  wanted: Request,
+): Work<ReadonlyArray<Eviction> | undefined> {
+  const { reader, capacity } = search
+  const info = capacity.get(nodeId)
   if (info === undefined) return undefined
   const pipeline = new Pipeline(wanted)
-  const holdsPort = ({ request }: Tenant): boolean => request.hostPorts.some((port) => wanted.hostPorts.includes(port))
-  const tenants = (yield* tenantsOf(search, nodeId)).sort(
+  const holdsPort = ({ request }: Evictable): boolean =>
+    request.hostPorts.some((port) => wanted.hostPorts.includes(port))
+  const candidates = (yield* evictableOn(search, nodeId)).sort(
     (a, b) =>
       Number(holdsPort(b)) - Number(holdsPort(a)) ||
       b.request.memoryBytes - a.request.memoryBytes ||
@@ -79,7 +84,7 @@ export function* makeWay(search: Search, nodeId: string, wanted: Request): Work<
   )
   const budget = { steps: steps_max }
 
-  function mayBeEnough(rest: ReadonlyArray<Tenant>, count: number, { freeMemoryBytes, freeNanoCpus }: NodeInfo) {
+  function mayBeEnough(rest: ReadonlyArray<Evictable>, count: number, { freeMemoryBytes, freeNanoCpus }: NodeInfo) {
     const most = (key: "memoryBytes" | "nanoCpus"): number =>
       count * Math.max(0, ...rest.map((one) => one.request[key]))
     return (
@@ -90,56 +95,56 @@ export function* makeWay(search: Search, nodeId: string, wanted: Request): Work<
   /** Adds `count` of the `rest` to the chosen tasks, in each way that could be enough. */
   function* choose(
     home: NodeInfo,
-    chosen: ReadonlyArray<Tenant>,
-    rest: ReadonlyArray<Tenant>,
+    chosen: ReadonlyArray<Evictable>,
+    rest: ReadonlyArray<Evictable>,
     count: number,
-  ): Work<ReadonlyArray<Departure> | undefined> {
+  ): Work<ReadonlyArray<Eviction> | undefined> {
     yield rest.length
     if (--budget.steps < 0 || !mayBeEnough(rest, count, home)) return undefined
-    if (count === 0) return pipeline.hasRoom(home) ? yield* lodge(search, nodeId, chosen, budget) : undefined
+    if (count === 0) return pipeline.hasCapacity(home) ? yield* findNodesFor(search, nodeId, chosen, budget) : undefined
 
-    for (const [at, tenant] of rest.entries()) {
+    for (const [at, candidate] of rest.entries()) {
       // Of equal tasks, only the number matters.
-      if (tenant.request === rest[at - 1]?.request) continue
-      room.updateReservation(reader, tenant.task.ID, undefined)
-      const found = yield* choose(home, [...chosen, tenant], rest.slice(at + 1), count - 1)
-      room.updateReservation(reader, tenant.task.ID, tenant.task)
-      if (found || holdsPort(tenant)) return found
+      if (candidate.request === rest[at - 1]?.request) continue
+      capacity.updateReservation(reader, candidate.task.ID, undefined)
+      const found = yield* choose(home, [...chosen, candidate], rest.slice(at + 1), count - 1)
+      capacity.updateReservation(reader, candidate.task.ID, candidate.task)
+      if (found || holdsPort(candidate)) return found
     }
     return undefined
   }
 
-  for (let count = 1; count <= tenants.length; count++) {
-    const found = yield* choose(info, [], tenants, count)
+  for (let count = 1; count <= candidates.length; count++) {
+    const found = yield* choose(info, [], candidates, count)
     if (found) return found
   }
   return undefined
 }
 
-/** The tasks on a node that take up room, and could each go to some other node. */
-function* tenantsOf(search: Search, nodeId: string): Work<Array<Tenant>> {
-  const { reader, facts, room } = search
-  const tenants: Array<Tenant> = []
+/** The tasks on a node that take up capacity, and could each go to some other node. */
+function* evictableOn(search: Search, nodeId: string): Work<Array<Evictable>> {
+  const { reader, facts, capacity } = search
+  const candidates: Array<Evictable> = []
   const verdicts = new Map<Request, Request | false>()
   for (const task of reader.find("tasks", "node", nodeId)) {
     yield
     const service = reader.get("services", task.ServiceID)
-    if (!service || !mayBeAlive(task) || isLeaving(task) || !room.hasReservation(task.ID)) continue
+    if (!service || !mayBeAlive(task) || isLeaving(task) || !capacity.hasReservation(task.ID)) continue
     const request = facts.nodes.requestOf(reader, task)
     const next =
-      verdicts.get(request) ?? (isBounded(request) && mayMakeWay(reader, service) && nextRequestOf(reader, service))
+      verdicts.get(request) ?? (isBounded(request) && mayBeEvicted(reader, service) && nextRequestOf(reader, service))
     const mayLeave = next && (verdicts.has(request) || placesFor(search, nodeId, { task, request, next }).length > 0)
     verdicts.set(request, mayLeave && next)
-    if (mayLeave) tenants.push({ task, request, next })
+    if (mayLeave) candidates.push({ task, request, next })
   }
-  return tenants
+  return candidates
 }
 
-/** The other nodes that have room for a task, the scheduler's choice first. */
+/** The other nodes that have capacity for a task, the scheduler's choice first. */
 function placesFor(
   { reader, now, facts }: Search,
   nodeId: string,
-  { task, next: request }: Tenant,
+  { task, next: request }: Evictable,
 ): ReadonlyArray<NodeInfo> {
   const pipeline = new Pipeline(request)
   const passing = [...facts.nodes.present()].filter(
@@ -150,22 +155,22 @@ function placesFor(
 }
 
 /** Finds nodes on which all these tasks fit at the same time. */
-function* lodge(
+function* findNodesFor(
   search: Search,
   nodeId: string,
-  [tenant, ...others]: ReadonlyArray<Tenant>,
+  [candidate, ...others]: ReadonlyArray<Evictable>,
   budget: { steps: number },
-): Work<ReadonlyArray<Departure> | undefined> {
-  if (tenant === undefined) return []
+): Work<ReadonlyArray<Eviction> | undefined> {
+  if (candidate === undefined) return []
   const { nodes } = search.facts
-  const key = `trial ${tenant.task.ID}`
-  for (const to of placesFor(search, nodeId, tenant)) {
+  const key = `trial ${candidate.task.ID}`
+  for (const to of placesFor(search, nodeId, candidate)) {
     yield nodes.capacity
     if (--budget.steps < 0) return undefined
-    nodes.assign(key, to, tenant.next, to.chooseGeneric(tenant.next.generic))
-    const rest = yield* lodge(search, nodeId, others, budget)
+    nodes.assign(key, to, candidate.next, to.chooseGeneric(candidate.next.generic))
+    const rest = yield* findNodesFor(search, nodeId, others, budget)
     nodes.updateReservation(search.reader, key, undefined)
-    if (rest) return [{ ...tenant, to }, ...rest]
+    if (rest) return [{ ...candidate, to }, ...rest]
   }
   return undefined
 }

@@ -4,10 +4,10 @@ import { scan, type Work } from "../../core/work.ts"
 import { NodeIndex } from "../../scheduler/placement/node-index.ts"
 import { isDesiredRunning } from "../../scheduler/tasks.ts"
 
-/** The room on each node once the tasks that are stopping have stopped. It is computed only if a task lacks room. */
-export class Room {
+/** The capacity on each node once the tasks that are stopping have stopped. It is computed only if a task lacks capacity. */
+export class ExpectedCapacity {
   /** Whether a task is about to free what it holds. Known after `nodes()`. */
-  isGrowing = false
+  isAboutToGrow = false
   readonly #reader: Reader
   #nodes: NodeIndex | undefined
 
@@ -23,7 +23,8 @@ export class Room {
     yield* scan(reader.all("tasks"), (task) => {
       if (isDesiredRunning(task)) nodes.updateReservation(reader, task.ID, task)
       else
-        this.isGrowing ||= isOnNode(task.Status.State) && nodes.get(task.NodeID ?? "")?.node?.Status.State === "ready"
+        this.isAboutToGrow ||=
+          isOnNode(task.Status.State) && nodes.get(task.NodeID ?? "")?.node?.Status.State === "ready"
     })
     this.#nodes = nodes
     return nodes

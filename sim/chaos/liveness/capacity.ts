@@ -20,8 +20,8 @@ const hostPortsOf = (reader: Reader, task: Task): ReadonlyArray<number> =>
     ({ PublishMode, PublishedPort }) => (PublishMode === "host" && PublishedPort) || [],
   )
 
-/** A node that has room for the task, if any. On platforms, plug-ins and generic resources, it trusts the scheduler. */
-export function nodeWithRoom(scene: Nodes, task: Task): Node | undefined {
+/** A node that has capacity for the task, if any. On platforms, plug-ins and generic resources, it trusts the scheduler. */
+export function nodeWithCapacity(scene: Nodes, task: Task): Node | undefined {
   const { store } = scene
   const spec = specOf(store, task) ?? {}
   if (spec.Resources?.Reservations?.GenericResources?.length) return undefined

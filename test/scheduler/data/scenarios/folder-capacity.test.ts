@@ -1,4 +1,4 @@
-// docs/reference/volumes.md, "Room beside the data", for a stack's service with data in a host folder.
+// docs/reference/volumes.md, "Reserved capacity beside the data", for a stack's service with data in a host folder.
 
 import { describe, expect, it } from "vitest"
 import { Cluster } from "../../../../sim/index.ts"
@@ -42,7 +42,7 @@ describe("an update that reserves more for a database in a host folder", () => {
     expect(hostsOf("db")).toEqual(["manager1"])
   })
 
-  it("gets its room from others", () => {
+  it("gets its capacity from others", () => {
     const { cluster, deploy, hostsOf } = shop()
     deploy("6G")
     expect([hostsOf("db"), hostsOf("web").sort(), cluster.service("shop_db").UpdateStatus?.State]).toEqual([
@@ -53,7 +53,7 @@ describe("an update that reserves more for a database in a host folder", () => {
   })
 })
 
-it("others make way for an application that reserves more, so that it stays with its host folder", () => {
+it("others are evicted for an application that reserves more, so that it stays with its host folder", () => {
   const { deploy, hostsOf } = shop({ image: "nginx:alpine", volumes: ["/srv/uploads:/uploads"] })
   deploy("6G")
   expect([hostsOf("db"), hostsOf("web").sort()]).toEqual([["manager1"], ["manager1", "worker1"]])

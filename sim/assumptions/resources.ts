@@ -5,9 +5,9 @@ import { modeOf, replicasOf, type ServiceSpec } from "../../core/model/index.ts"
 export const resources = ["NanoCPUs", "MemoryBytes"] as const
 
 /** The CPUs and memory that a node has, or has left. */
-export type Room = Readonly<Record<(typeof resources)[number], number>>
+export type Capacity = Readonly<Record<(typeof resources)[number], number>>
 
-export const reserved = ({ TaskTemplate }: ServiceSpec, resource: keyof Room): number =>
+export const reserved = ({ TaskTemplate }: ServiceSpec, resource: keyof Capacity): number =>
   TaskTemplate.Resources?.Reservations?.[resource] ?? 0
 
 /** The number of tasks that a service needs a place for. A global one is content with one node. */
@@ -19,8 +19,8 @@ export function tasksPerNode({ EndpointSpec, TaskTemplate }: ServiceSpec): numbe
   return hasHostPort ? 1 : TaskTemplate.Placement?.MaxReplicas || Number.POSITIVE_INFINITY
 }
 
-export const tasksThatFit = (spec: ServiceSpec, room: Room): number =>
+export const tasksThatFit = (spec: ServiceSpec, capacity: Capacity): number =>
   Math.min(
     tasksPerNode(spec),
-    ...resources.flatMap((one) => (reserved(spec, one) > 0 ? Math.floor(room[one] / reserved(spec, one)) : [])),
+    ...resources.flatMap((one) => (reserved(spec, one) > 0 ? Math.floor(capacity[one] / reserved(spec, one)) : [])),
   )
