@@ -38,14 +38,14 @@ const guesses: ReadonlyArray<readonly [tried: ReadonlyArray<string>, hints: Hint
 /** The groups in which a command without its group is looked for, the likeliest first. */
 const groups = ["service", "stack", "node", "machine", "swarm", "compose"]
 /** The groups that stand in for each other, because people use either word for a host. */
-const twins: Readonly<Record<string, string>> = { node: "machine", machine: "node" }
+const counterparts: Readonly<Record<string, string>> = { node: "machine", machine: "node" }
 
 /** The commands that somebody may mean by an unknown `word` after the words of `path`. */
 export function hintsFor(root: Group, path: ReadonlyArray<string>, word: string): Hints {
   const guessed = guesses.find(([tried]) => tried.includes([...path, word].join(" ")))
   if (guessed) return guessed[1].filter(([command]) => Object.hasOwn(root.commands, command.split(" ")[1] ?? ""))
 
-  const candidates = path.length === 0 ? groups : [twins[path.join(" ")] ?? ""]
+  const candidates = path.length === 0 ? groups : [counterparts[path.join(" ")] ?? ""]
   return candidates.flatMap((name) => {
     const group = root.commands[name]
     const commands = group && isGroup(group) ? Object.entries(group.commands) : []

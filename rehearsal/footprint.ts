@@ -58,7 +58,7 @@ export function footprintOf(rehearsal: Rehearsal): Footprint {
  * The services that earlier scenarios have moved to the nodes that this scenario affects. On a new cluster they would
  * not be there.
  */
-export function guestsOf({ node, steps }: Scenario, first: Footprint, now: Footprint): ReadonlyArray<string> {
+export function servicesMovedInto({ node, steps }: Scenario, first: Footprint, now: Footprint): ReadonlyArray<string> {
   const nodes = node === undefined ? [] : steps.flatMap((step) => targetOf(step).names)
   const isThere = ({ places }: Footprint, name: string): boolean =>
     nodes.some((one) => places.get(name)?.tasks.has(one))
@@ -76,14 +76,14 @@ export function isUntouched(
   now: Footprint,
   isAloof: (service: string) => boolean = () => false,
 ): boolean {
-  const guests = guestsOf(scenario, first, now).filter(isAloof)
+  const movedIn = servicesMovedInto(scenario, first, now).filter(isAloof)
   const isSame = (name: string, isAt: (place: Place) => string): boolean => {
     const [before, after] = [first.places.get(name), now.places.get(name)]
     return before !== undefined && after !== undefined && isAt(before) === isAt(after)
   }
   const whole = ({ spec, tasks, counted, data }: Place): string =>
     JSON.stringify([spec, [...tasks].sort(), [...(counted ?? [])].sort(), data])
-  const names = [...first.places.keys()].filter((name) => !guests.includes(name))
+  const names = [...first.places.keys()].filter((name) => !movedIn.includes(name))
   const isAllSame = (): boolean => first.leader === now.leader && names.every((name) => isSame(name, whole))
   // Used-up restarts do not matter for an update, because it resets their count.
   const needsPlace = ({ data, counted }: Place): boolean =>

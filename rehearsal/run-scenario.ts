@@ -5,7 +5,7 @@ import { databaseFoldersOf } from "../scheduler/folders/rules.ts"
 import { boundClaims } from "../scheduler/volumes/claims.ts"
 import { satisfyConstraints } from "../sim/assumptions/constraints.ts"
 import { surroundingsOf } from "./batch.ts"
-import { footprintOf, guestsOf, isUntouched } from "./footprint.ts"
+import { footprintOf, isUntouched, servicesMovedInto } from "./footprint.ts"
 import type { ScenarioOutcome } from "./outcome.ts"
 import { goneFor, isWhole, measure, noQuorum, type ServiceOutcome, unharmed } from "./outcome.ts"
 import { probeLinks } from "./probe-links.ts"
@@ -48,7 +48,7 @@ export function runScenarios({ scenarios, hosts, previous, ...options }: Scenari
     const first = footprintOf(rehearsal)
     const isAloof = aloofIn({ ...options, nodes })
     const placed = servicesByNode(rehearsal)
-    let guests: ReadonlyArray<string> = []
+    let movedIn: ReadonlyArray<string> = []
     while (next !== undefined) {
       left.delete(next)
       const { outcome, isRestored } = play(
@@ -57,7 +57,7 @@ export function runScenarios({ scenarios, hosts, previous, ...options }: Scenari
         next.steps.length === 0 ? deployed : rehearsal.now,
         left.size > 0,
       )
-      const services = outcome.services.map((own) => (guests.includes(own.service) ? unharmed(own) : own))
+      const services = outcome.services.map((own) => (movedIn.includes(own.service) ? unharmed(own) : own))
       outcomes.set(next, {
         ...outcome,
         services,
@@ -68,7 +68,7 @@ export function runScenarios({ scenarios, hosts, previous, ...options }: Scenari
       next =
         now &&
         [...left].find((scenario) => scenario.cluster?.name === name && isUntouched(scenario, first, now, isAloof))
-      guests = next && now ? guestsOf(next, first, now) : []
+      movedIn = next && now ? servicesMovedInto(next, first, now) : []
     }
   }
   return scenarios.flatMap((scenario) => outcomes.get(scenario) ?? [])

@@ -103,10 +103,10 @@ async function verifyReturn({ drydock, plan }: SwarmContext, old: Inventory): Pr
   const planned = new Set(plan.groups.flatMap(({ services }) => services.map(({ id }) => id)))
   for (const { Spec } of await drydock.services()) {
     if (Spec.Name.startsWith(helperPrefix)) continue
-    const twin = old.services.find((service) => service.Spec.Name === Spec.Name && planned.has(service.ID))
-    if (twin === undefined)
+    const original = old.services.find((service) => service.Spec.Name === Spec.Name && planned.has(service.ID))
+    if (original === undefined)
       throw new CliError(`${Spec.Name} is only in the new swarm, and would be lost: remove it first`)
-    const [before, now] = [twin.Spec, Spec].map(({ TaskTemplate }) => TaskTemplate.ContainerSpec?.Image)
+    const [before, now] = [original.Spec, Spec].map(({ TaskTemplate }) => TaskTemplate.ContainerSpec?.Image)
     if (before !== now)
       throw new CliError(
         `${Spec.Name} has the image ${now} in the new swarm and ${before} in the old one, which may not read its data: give both the same first`,

@@ -33,7 +33,7 @@ interface Ends {
    * Whether the service is a job or a check, which goes where the services tied to it are, and keeps none of them from
    * moving.
    */
-  readonly isGuest: boolean
+  readonly isJobOrCheck: boolean
 }
 
 const known = new WeakMap<ServiceSpec, Ends>()
@@ -49,7 +49,7 @@ function findEnds(spec: ServiceSpec): Ends {
   const mode = modeOf(spec)
   const isGlobal = mode.startsWith("global")
   const isJob = mode === "replicated-job"
-  const isGuest = isJob || isCheck(spec)
+  const isJobOrCheck = isJob || isCheck(spec)
   const keys = isGlobal ? [] : Object.keys(Labels).filter((label) => label.startsWith(togetherLabel))
 
   // A project was written for one host. But the author of a stack, or of a service with several replicas, has chosen to
@@ -63,7 +63,7 @@ function findEnds(spec: ServiceSpec): Ends {
       hasLoopbackPort: false,
       folders: [],
       paths: [],
-      isGuest,
+      isJobOrCheck,
     }
 
   const isOnHostNetwork = usesHostNetwork(spec)
@@ -79,7 +79,7 @@ function findEnds(spec: ServiceSpec): Ends {
     hasLoopbackPort,
     folders: shared.filter(({ kind }) => kind === "host"),
     paths: shared.filter(({ kind }) => kind === "path"),
-    isGuest,
+    isJobOrCheck,
   }
 }
 
@@ -97,7 +97,7 @@ export function mayHaveTies(spec: ServiceSpec): boolean {
 
 export function tiesBetween(first: ServiceSpec, second: ServiceSpec): ReadonlyArray<Tie> {
   const [a, b] = [endsOf(first), endsOf(second)]
-  const areServers = !a.isGuest && !b.isGuest
+  const areServers = !a.isJobOrCheck && !b.isJobOrCheck
   const ties: Array<Tie> = []
 
   if (a.keys.some((key) => b.keys.includes(key))) ties.push({ kind: "key", isFirm: true })

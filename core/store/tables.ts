@@ -157,7 +157,7 @@ export const indexes = {
       ids([
         Move && "moving",
         Missing && "missing",
-        Origin?.Kind === "stray" ? "stray" : undefined,
+        Origin?.Kind === "stray" ? "unmerged" : undefined,
         Query?.Of === "all" ? "surveying" : undefined,
         Users.some(({ DataOn }) => DataOn !== undefined) ? "left" : undefined,
       ]),

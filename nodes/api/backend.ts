@@ -116,14 +116,14 @@ export interface HostFolders {
    * Whether a client that cannot be identified has sent a POST or an upgrade request. Builds and containers then get none of the
    * npm packages of the user who runs the cluster.
    */
-  hasGuests?: boolean
+  hasAnonymousClients?: boolean
 }
 
 /**
  * The header that marks requests of clients that may not mount host folders. A client that sends it only restricts
  * itself.
  */
-export const guestHeader = "x-drydock-guest"
+export const anonymousHeader = "x-drydock-anonymous"
 
 /** A part of an export of several copies: the facts that begin a copy's archive, or bytes of that archive. */
 export type ExportPart = ExportFacts | Uint8Array

@@ -1,7 +1,7 @@
 import { replicasOf } from "../../core/model/defaults.ts"
 import type { Work } from "../../core/work.ts"
 import { serves } from "../../scheduler/drains/majority.ts"
-import { partings } from "../../scheduler/drains/parting.ts"
+import { spreadMoves } from "../../scheduler/drains/spread-moves.ts"
 import { hostOf } from "../../scheduler/volumes/records.ts"
 import type { Problem } from "../protocol/problem.ts"
 import { about, type ClusterFacts, ofService } from "./facts.ts"
@@ -9,7 +9,7 @@ import { about, type ClusterFacts, ofService } from "./facts.ts"
 /** The warnings about replicas with data that share a node, although another could take one of them. */
 export function* crowdedReplicas({ reader, listed }: ClusterFacts): Work<ReadonlyArray<Problem>> {
   if (listed) return []
-  return (yield* partings(reader, Number.POSITIVE_INFINITY, 1)).flatMap(({ serviceId, from, to }) => {
+  return (yield* spreadMoves(reader, Number.POSITIVE_INFINITY, 1)).flatMap(({ serviceId, from, to }) => {
     const service = reader.get("services", serviceId)
     if (service === undefined) return []
     const there = reader

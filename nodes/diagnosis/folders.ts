@@ -2,10 +2,10 @@ import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
 import { shellWord } from "../../core/shell-word.ts"
 import { cutImports } from "../../scheduler/data/first-imports.ts"
-import { rivalsByNode } from "../../scheduler/data/local-servers.ts"
+import { conflictsByNode } from "../../scheduler/data/local-servers.ts"
 import { lastNodeOf } from "../../scheduler/data/past-tasks.ts"
 import { lastFolderNode, volumeHomeOf } from "../../scheduler/data/whereabouts.ts"
-import { hasEmptiedHome, leftFolders, rivalWaitReason } from "../../scheduler/folders/advice.ts"
+import { conflictWaitReason, hasEmptiedHome, leftFolders } from "../../scheduler/folders/advice.ts"
 import { awaitedHolder, secondServerAdvice, sideBySide } from "../../scheduler/folders/network-advice.ts"
 import { standaloneAgainst } from "../../scheduler/folders/standalone-servers.ts"
 import { nodeArgument } from "../../scheduler/volumes/advice.ts"
@@ -33,7 +33,7 @@ export function examineFolderWait(facts: ClusterFacts, service: Service, task: T
   const text = `${Name} is ${task.Status.Err}`
   const nodeIds = Array.from(facts.reader.all("nodes"), ({ ID }) => ID)
   const awaited = awaitedHolder(facts.reader, task, nodeIds)
-  if (!awaited && waitsForRival(facts, task)) {
+  if (!awaited && waitsForConflict(facts, task)) {
     // A member of a replica set has lost its own node, and the others have a member each.
     const own = lastNodeOf(facts.reader, task) ?? ""
     if (facts.reader.get("nodes", own) && isOutOfAction(facts, own)) return { nodeId: own, service: Name, text }
@@ -51,9 +51,9 @@ export function examineFolderWait(facts: ClusterFacts, service: Service, task: T
 }
 
 /** Whether only other servers keep a task from the nodes. */
-function waitsForRival({ reader }: ClusterFacts, task: Task): boolean {
-  const rivals = [...rivalsByNode(reader, task)]
-  return rivals.some(([nodeId, rival]) => task.Status.Err === rivalWaitReason(reader, task, nodeId, rival))
+function waitsForConflict({ reader }: ClusterFacts, task: Task): boolean {
+  const conflicts = [...conflictsByNode(reader, task)]
+  return conflicts.some(([nodeId, conflict]) => task.Status.Err === conflictWaitReason(reader, task, nodeId, conflict))
 }
 
 function folderWaitAdvice({ reader }: ClusterFacts, task: Task, nodeId: string): string {

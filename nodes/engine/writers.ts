@@ -22,7 +22,7 @@ export interface ListedContainer extends Omit<Program<ListedMount>, "project" | 
 }
 
 /**
- * A task's container and its possible rivals. `others` has at least the containers that mount one of its volumes, and
+ * A task's container and those that may conflict with it. `others` has at least the containers that mount one of its volumes, and
  * the running ones that may be a database where it writes.
  */
 export interface WriterListing {

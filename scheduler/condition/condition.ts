@@ -9,7 +9,7 @@ import type { Service, ServiceSpec } from "../../core/model/service.ts"
 import { isTerminal } from "../../core/model/task-state.ts"
 import { scan, type Work } from "../../core/work.ts"
 import { constraintsOf, type NodeAttributes, nodeMatches } from "../placement/constraint.ts"
-import { probationOf, type SeenTask, type SlotCondition, type SlotFacts, slotCondition } from "./slot.ts"
+import { minUptimeOf, type SeenTask, type SlotCondition, type SlotFacts, slotCondition } from "./slot.ts"
 
 /** The fields of a service that both the store and the Engine API have. */
 export type SeenService = Pick<Service, "Spec" | "UpdateStatus" | "JobStatus" | "Hold">
@@ -174,9 +174,9 @@ function* reasonsOf<T extends SeenTask>(
       if (tasks.length > 0 && !(type === "given-up" && isFilled)) yield { type, tasks: latestFirst(tasks) }
     }
   }
-  const isOnProbation = (slot: SlotCondition<T>): boolean =>
-    slot.state === "running" && probationOf(slot) > 0 && facts.now - changedAt(slot.task) < probationOf(slot)
-  const crashes = isJobMode(mode) ? [] : slots.filter(isOnProbation).flatMap(({ failures }) => failures)
+  const lacksMinUptime = (slot: SlotCondition<T>): boolean =>
+    slot.state === "running" && minUptimeOf(slot) > 0 && facts.now - changedAt(slot.task) < minUptimeOf(slot)
+  const crashes = isJobMode(mode) ? [] : slots.filter(lacksMinUptime).flatMap(({ failures }) => failures)
   if (crashes.length > 0) yield { type: "crash-loop", tasks: latestFirst(crashes) }
   if (facts.withoutData !== undefined) yield { type: "without-data", message: facts.withoutData }
 }

@@ -10,7 +10,7 @@ import { rulesOf } from "../../core/model/service-kind.ts"
 import { isLeaving, type Task } from "../../core/model/task.ts"
 import { checkStateOf } from "./check.ts"
 import { monitorOf, outlooks, type ServiceCondition } from "./condition.ts"
-import { probationOf, type SlotCondition } from "./slot.ts"
+import { minUptimeOf, type SlotCondition } from "./slot.ts"
 
 export interface NotConverged {
   readonly text: string
@@ -59,7 +59,7 @@ export function unfinishedUpdateOf(
 
 /** How long a slot's task must have run to count as working. */
 export const timeToProve = ({ Spec }: Service, slot: SlotCondition<Task>): Millis =>
-  Math.max(monitorOf(Spec), probationOf(slot))
+  Math.max(monitorOf(Spec), minUptimeOf(slot))
 
 /**
  * Why a watching check has not passed yet, or undefined if there is no such check to wait for. A watching check keeps

@@ -118,7 +118,7 @@ const tolerance = 1.1
  * How long a slot's next task must run to show that its crash loop is over. 0 unless its last two tasks crashed after
  * short lives.
  */
-export function probationOf({ failures }: SlotCondition<SeenTask>): Millis {
+export function minUptimeOf({ failures }: SlotCondition<SeenTask>): Millis {
   if (failures.length < 2) return 0
   const crashes = failures.slice(0, 2)
   if (crashes.some(({ Status }) => Status.State === "rejected")) return 0

@@ -7,7 +7,12 @@
  * The leader knows only the specs. The node checks again before the start: see nodes/agent/writers/.
  */
 
-import { areRivalServers, type MountedServer, type PlacedUse, serverOfService } from "../../core/model/data/servers.ts"
+import {
+  areConflictingServers,
+  type MountedServer,
+  type PlacedUse,
+  serverOfService,
+} from "../../core/model/data/servers.ts"
 import { shareLabel } from "../../core/model/labels/volume-labels.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
@@ -33,46 +38,48 @@ export function localServerOf(reader: Reader, task: Task): Server | undefined {
 }
 
 /** The tasks that have this task's directory, by the ID of their node. */
-export function rivalsByNode(reader: Reader, task: Task): ReadonlyMap<string, Task> {
-  const rivals = new Map<string, Task>()
+export function conflictsByNode(reader: Reader, task: Task): ReadonlyMap<string, Task> {
+  const conflicts = new Map<string, Task>()
   const own = localServerOf(reader, task)
-  if (own === undefined) return rivals
+  if (own === undefined) return conflicts
 
   const ownNode = lastNodeOf(reader, task)
   for (const service of reader.all("services")) {
     const isOwn = service.ID === task.ServiceID
-    if (isOwn ? !areReplicasRivals(reader, task, service, own) : !isCertainRival(own, serverOfService(service.Spec)))
+    if (
+      isOwn ? !doReplicasConflict(reader, task, service, own) : !isCertainConflict(own, serverOfService(service.Spec))
+    )
       continue
     for (const other of reader.find("tasks", "service", service.ID)) {
       if (slotKey(other) === slotKey(task) || localServerOf(reader, other)?.directory !== own.directory) continue
-      if (other.NodeID && mayBeAlive(other)) rivals.set(other.NodeID, other)
+      if (other.NodeID && mayBeAlive(other)) conflicts.set(other.NodeID, other)
 
       const kept = isOwn && !other.NodeID && isDesiredRunning(other) ? lastNodeOf(reader, other) : undefined
-      if (kept !== undefined && kept !== ownNode && !rivals.has(kept)) rivals.set(kept, other)
+      if (kept !== undefined && kept !== ownNode && !conflicts.has(kept)) conflicts.set(kept, other)
     }
   }
-  return rivals
+  return conflicts
 }
 
-const isCertainRival = (own: Server, other: Server | undefined): boolean =>
+const isCertainConflict = (own: Server, other: Server | undefined): boolean =>
   other !== undefined &&
   [own, other].every(({ isCertain, mayBeBelow }) => isCertain && !mayBeBelow) &&
-  areRivalServers(own, other)
+  areConflictingServers(own, other)
 
 /** Whether a service's replicas are servers. They are only its clients if their stack has a certain one there. */
-function areReplicasRivals(reader: Reader, task: Task, service: Service, own: Server): boolean {
-  if (!areRivalServers(own, own) || runsSideBySide(reader, task)) return false
+function doReplicasConflict(reader: Reader, task: Task, service: Service, own: Server): boolean {
+  if (!areConflictingServers(own, own) || runsSideBySide(reader, task)) return false
   return own.isCertain || !hasCertainServer(reader, service)
 }
 
 /** Says where a task's data directory is taken, and by whom. */
-export function describeRival(reader: Reader, task: Task, nodeId: string, rival: Task): string {
+export function describeConflict(reader: Reader, task: Task, nodeId: string, conflict: Task): string {
   const { isVolume, volume } = localServerOf(reader, task)?.mount ?? {}
   const place = `${isVolume ? "volume " : ""}${volume} on ${hostOf(reader, nodeId)}`
-  const name = specRecordOf(reader, rival)?.ServiceName ?? rival.ServiceID
+  const name = specRecordOf(reader, conflict)?.ServiceName ?? conflict.ServiceID
   const [who, remedy] =
-    rival.ServiceID === task.ServiceID
-      ? [`the replica ${name}.${rival.Slot} has it`, "run one replica, or provide a node or a folder for each"]
+    conflict.ServiceID === task.ServiceID
+      ? [`the replica ${name}.${conflict.Slot} has it`, "run one replica, or provide a node or a folder for each"]
       : [`the database ${name} runs on it`, `remove the service ${name} if this one replaces it`]
   return `${place}: ${who}; ${remedy}, or set the label ${shareLabel}=true if both may write`
 }

@@ -3,7 +3,7 @@
 
 import { isWithin } from "../../core/model/data/databases.ts"
 import {
-  areRivalServers,
+  areConflictingServers,
   type MountedServer,
   type PlacedUse,
   type ProjectDatabase,
@@ -31,7 +31,7 @@ export function lastingServer(spec: ServiceSpec): MountedServer<PlacedUse> | und
 /** Whether a service is a database whose new task cannot start while the old one still runs on its data. */
 export function waitsForItself(reader: Reader, spec: ServiceSpec): boolean {
   const server = isGuarded(policyOf(reader), spec.Labels) ? serverOfService(spec) : undefined
-  return server !== undefined && !server.canShare && areRivalServers(server, server)
+  return server !== undefined && !server.canShare && areConflictingServers(server, server)
 }
 
 /**
@@ -133,7 +133,7 @@ export function secondServers(
   const others = [...staying, ...deployed.filter((database) => !added.includes(database))]
   return added.flatMap((own, index) => {
     const other = [...others, ...added.slice(0, index)].find(
-      (other) => areRivalServers(own.server, other.server) && mustMeet(own, other, disks),
+      (other) => areConflictingServers(own.server, other.server) && mustMeet(own, other, disks),
     )
     if (other === undefined) return []
     const { mount, canShare } = own.server

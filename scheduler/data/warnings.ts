@@ -32,7 +32,7 @@ export function volumeWarnings(reader: Reader, service: Service): ReadonlyArray<
     ...(homes.length > 0 ? homes : unboundMounts(service.Spec)),
     ...(homes.length > 0 ? [] : soleServer(reader, service)),
     ...changedOrder(reader, service),
-    ...twins(reader, service),
+    ...duplicateServices(reader, service),
     ...ownCopyWarnings(reader, service),
     ...blockedMoves(reader, service),
     ...leftByOtherStack(reader, service),
@@ -131,7 +131,7 @@ function changedOrder(reader: Reader, service: Service): ReadonlyArray<string> {
  * Warns of two services with the same command that write to one volume. They are probably a renamed service and its old
  * self, which `docker stack deploy` leaves running.
  */
-function twins(reader: Reader, { Spec }: Service): ReadonlyArray<string> {
+function duplicateServices(reader: Reader, { Spec }: Service): ReadonlyArray<string> {
   const program = ({ TaskTemplate: { ContainerSpec } }: ServiceSpec) => [
     ContainerSpec?.Image,
     ContainerSpec?.Command,

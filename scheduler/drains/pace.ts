@@ -29,7 +29,7 @@ import { serviceNamed } from "../volumes/users.ts"
 import { isPaced, ReplicaCount, serves } from "./majority.ts"
 
 /** Whether tasks may stop. They are "overdue" if they may only because their wait has ended. */
-export type Clearance = "free" | "waiting" | "overdue"
+export type StopPermission = "free" | "waiting" | "overdue"
 
 export class DrainPace implements ControlLoop {
   readonly name = "pace drains"
@@ -81,9 +81,9 @@ export class DrainPace implements ControlLoop {
   }
 
   /** Decides whether these tasks of one node may stop together. If not, they begin to wait, and the caller leaves them running. */
-  ask(turn: CycleInput, tasks: ReadonlyArray<Task>): Clearance {
+  ask(turn: CycleInput, tasks: ReadonlyArray<Task>): StopPermission {
     const { tx } = turn
-    let clearance: Clearance = "free"
+    let permission: StopPermission = "free"
     for (const id of new Set(tasks.map(({ ServiceID }) => ServiceID))) {
       const service = tx.get("services", id)
       const own = tasks.filter((task) => task.ServiceID === id && service && isPaced(tx, service, task))
@@ -91,11 +91,11 @@ export class DrainPace implements ControlLoop {
       if (this.#countOf(tx, id).canSpare(tx, service, slotsLostWith(tx, own), own[0]?.NodeID)) continue
 
       const isOver = own.some(({ DrainWait }) => DrainWait?.Left_ms === 0)
-      if (!isOver) clearance = "waiting"
-      else if (clearance === "free") clearance = "overdue"
+      if (!isOver) permission = "waiting"
+      else if (permission === "free") permission = "overdue"
       for (const task of isOver ? [] : own) if (!task.DrainWait) this.#begin(turn, task)
     }
-    return clearance
+    return permission
   }
 
   #begin({ tx, now }: CycleInput, task: Task): void {

@@ -12,7 +12,7 @@ import { shellWord } from "../../core/shell-word.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { slotKey } from "../../core/store/tables.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
-import { describeRival } from "../data/local-servers.ts"
+import { describeConflict } from "../data/local-servers.ts"
 import { isDesiredRunning } from "../tasks.ts"
 import { nodeArgument } from "../volumes/advice.ts"
 import { hostOf } from "../volumes/records.ts"
@@ -132,8 +132,8 @@ export function hasEmptiedHome(reader: Reader, task: Task): boolean {
 }
 
 /** Why a task does not start beside the server that has its directory, as `docker service ps` shows it. */
-export const rivalWaitReason = (reader: Reader, task: Task, nodeId: string, rival: Task): string =>
-  waitPrefix + describeRival(reader, task, nodeId, rival)
+export const conflictWaitReason = (reader: Reader, task: Task, nodeId: string, conflict: Task): string =>
+  waitPrefix + describeConflict(reader, task, nodeId, conflict)
 
 /** Why a task does not start on any of these nodes, as `docker service ps` shows it. */
 export function folderWaitReason(reader: Reader, task: Task, nodeIds: ReadonlyArray<string>): string | undefined {
@@ -144,8 +144,8 @@ export function folderWaitReason(reader: Reader, task: Task, nodeIds: ReadonlyAr
     return text && waitPrefix + text
   }
 
-  const [rival] = nodeIds.flatMap((id) => standaloneAgainst(reader, task, id) ?? [])
-  if (rival) return waitPrefix + describeStandalone(reader, rival)
+  const [conflict] = nodeIds.flatMap((id) => standaloneAgainst(reader, task, id) ?? [])
+  if (conflict) return waitPrefix + describeStandalone(reader, conflict)
 
   let admitted = nodeIds
   for (const { path, nodeId, admits } of localFoldersOf(reader, task)) {

@@ -127,7 +127,8 @@ function doubtAbout(start: Start, use: FolderUse): FolderDoubt | undefined {
   const takesAny = !isWritable && !runsAlone(mountingSpec(reader, task))
   if (origin === nodeId || takesAny || isChosenFor(reader, task, folder, nodeId)) return undefined
   const Kind = compareFolders(homeFacts(task, before, folder), facts)
-  return Kind === "copy" || Kind === "twin" ? { Kind, Node: origin } : undefined
+  if (Kind === "clone") return { Kind: "twin", Node: origin }
+  return Kind === "copy" ? { Kind, Node: origin } : undefined
 }
 
 export function putFolderHome(

@@ -15,7 +15,7 @@ import { nodeArgument } from "../volumes/advice.ts"
 import { hostOf } from "../volumes/records.ts"
 import { type Holder, holderAgainst, holdersOf, isLost, runsSideBySide, shareBehind } from "./network-storage.ts"
 import { mountingSpec } from "./rules.ts"
-import type { StandaloneRival } from "./standalone-servers.ts"
+import type { StandaloneConflict } from "./standalone-servers.ts"
 
 /** A database's server that may be running on network storage, as the API shows it. */
 export interface ShownHolder {
@@ -63,7 +63,7 @@ export function describeHolder(reader: Reader, holder: Holder): string | undefin
 }
 
 /** Says why a task has to wait for a database container that runs outside the projects. */
-export function describeStandalone(reader: Reader, { data, NodeID, Container, Remedy }: StandaloneRival): string {
+export function describeStandalone(reader: Reader, { data, NodeID, Container, Remedy }: StandaloneConflict): string {
   const place = `${data} on ${hostOf(reader, NodeID)}`
   if (reader.get("nodes", NodeID)?.Status.State !== "down")
     return `${place}: the database in the container ${Container} runs on it; ${Remedy}`

@@ -16,7 +16,7 @@
 import { compareFolders, type FolderFacts } from "../../core/model/data/folders.ts"
 import { type NetworkData, shareOf } from "../../core/model/data/network-data.ts"
 import {
-  areRivalServers,
+  areConflictingServers,
   type DataDirectory,
   type MountedServer,
   mayBeSameDirectory,
@@ -160,7 +160,7 @@ export function holderAgainst(reader: Reader, task: Task, nodeId: string): Holde
       if (holder.ServiceID === serviceId) return !isDesiredRunning(holder)
       if (slotKey(holder) === slotKey(task)) return data.Name === holder.Serves.Name || isSameDirectory(data, holder)
       if (holder.ServiceID === task.ServiceID && runsSideBySide(reader, task)) return false
-      return !isStopped && isSameDirectory(data, holder) && isRival(reader, server, holder)
+      return !isStopped && isSameDirectory(data, holder) && isConflicting(reader, server, holder)
     }),
   )
 }
@@ -172,12 +172,14 @@ function isSameDirectory(data: NetworkData, { Serves }: Holder): boolean {
   return mayBeSameDirectory(directoryOf(data), directoryOf(Serves)) && !isOtherShare && !Directory.includes("{{")
 }
 
-function isRival(reader: Reader, server: Server, holder: Holder): boolean {
+function isConflicting(reader: Reader, server: Server, holder: Holder): boolean {
   const { ServiceName = "", ServiceLabels = {}, Spec = {} } = specRecordOf(reader, holder) ?? {}
   // The holder's service may have been removed, so its spec record is the fallback.
   const spec = mountingSpec(reader, holder) ?? { Name: ServiceName, Labels: ServiceLabels, TaskTemplate: Spec }
   const other = serverOfService(spec)
-  return other !== undefined && !server.canShare && areRivalServers(server, { ...other, directory: server.directory })
+  return (
+    other !== undefined && !server.canShare && areConflictingServers(server, { ...other, directory: server.directory })
+  )
 }
 
 export const isLost = (reader: Reader, { NodeID = "" }: Holder): boolean =>

@@ -35,13 +35,13 @@ export interface Wanted {
 }
 
 /** The tasks of a group, or of one of its parts. */
-export interface Crew {
+export interface GroupTasks {
   readonly wanted: ReadonlyArray<Wanted>
   /** The tasks that occupy a node, even if they are to stop. */
   readonly alive: ReadonlyArray<{ readonly nodeId: string | undefined; readonly request: Request }>
 }
 
-export function crewOf(reader: Reader, nodes: NodeIndex, members: ReadonlyArray<Member>): Crew {
+export function groupTasksOf(reader: Reader, nodes: NodeIndex, members: ReadonlyArray<Member>): GroupTasks {
   const tasks = members
     .filter(({ service }) => !modeOf(service.Spec).startsWith("global"))
     .flatMap((member) =>
@@ -60,9 +60,9 @@ export function crewOf(reader: Reader, nodes: NodeIndex, members: ReadonlyArray<
   }
 }
 
-export const joinCrews = (crews: ReadonlyArray<Crew>): Crew => ({
-  wanted: crews.flatMap(({ wanted }) => wanted),
-  alive: crews.flatMap(({ alive }) => alive),
+export const joinGroupTasks = (parts: ReadonlyArray<GroupTasks>): GroupTasks => ({
+  wanted: parts.flatMap(({ wanted }) => wanted),
+  alive: parts.flatMap(({ alive }) => alive),
 })
 
 function homeOf(reader: Reader, task: Task): string | undefined {
@@ -106,7 +106,7 @@ export class NodeChoice {
   }
 
   /** The best node for a part of a group. Its own needs decide, then those of the whole group, then the load. */
-  *choose(part: Crew, group: Crew): Work<NodeInfo | undefined> {
+  *choose(part: GroupTasks, group: GroupTasks): Work<NodeInfo | undefined> {
     let best: { readonly info: NodeInfo; readonly rank: ReadonlyArray<number> } | undefined
     for (const info of this.#nodes.present()) {
       yield group.wanted.length
@@ -133,19 +133,19 @@ export class NodeChoice {
   }
 
   /** Ranks how well a node fits these tasks. Lower is better. */
-  #fit(info: NodeInfo, crew: Crew): ReadonlyArray<number> {
+  #fit(info: NodeInfo, tasks: GroupTasks): ReadonlyArray<number> {
     const promised = this.#promised.get(info.id) ?? []
     return [
-      -count(crew, ({ home }) => home === info.id),
-      count(crew, ({ request }) => !suits(info, request)),
-      -count(crew, ({ data }) => data === info.id),
-      Number(!this.hasCapacity(info, crew)),
-      -count(crew, (entry) => entry.task.NodeID === info.id || promised.includes(entry)),
+      -count(tasks, ({ home }) => home === info.id),
+      count(tasks, ({ request }) => !suits(info, request)),
+      -count(tasks, ({ data }) => data === info.id),
+      Number(!this.hasCapacity(info, tasks)),
+      -count(tasks, (entry) => entry.task.NodeID === info.id || promised.includes(entry)),
     ]
   }
 
-  /** Whether all wanted tasks of a crew fit on the node, once the tasks that they replace have stopped. */
-  hasCapacity(info: NodeInfo, { wanted, alive }: Crew): boolean {
+  /** Whether all wanted tasks of a group fit on the node, once the tasks that they replace have stopped. */
+  hasCapacity(info: NodeInfo, { wanted, alive }: GroupTasks): boolean {
     // Only one task per replica counts, because of the two that a start-first update has in a slot, one stays.
     const own = [...new Set(wanted.map(({ member }) => member))].flatMap((member) =>
       wanted.filter((entry) => entry.member === member).slice(-replicasOf(member.service.Spec)),
@@ -170,7 +170,7 @@ export class NodeChoice {
   }
 }
 
-const count = ({ wanted }: Crew, test: (entry: Wanted) => boolean): number => wanted.filter(test).length
+const count = ({ wanted }: GroupTasks, test: (entry: Wanted) => boolean): number => wanted.filter(test).length
 
 const filesOn = ({ id }: NodeInfo, wanted: ReadonlyArray<Wanted>): number =>
   wanted.reduce((sum, entry) => sum + entry.filesOn(id), 0)
@@ -185,7 +185,7 @@ const isServer = ({ member: { service } }: Wanted): boolean => !service.JobStatu
  * Whether a node may be chosen for these tasks. A group stays on a node that is paused, or has yet to register with a
  * new leader, unless it is better off elsewhere.
  */
-function isCandidate({ id, node, isOpen }: NodeInfo, { wanted }: Crew): boolean {
+function isCandidate({ id, node, isOpen }: NodeInfo, { wanted }: GroupTasks): boolean {
   if (isOpen || mustGiveUpTasks(node)) return isOpen
   if (wanted.some(({ home }) => home === id)) return true
   const canWait = node?.Status.State === "unknown" || wanted.every(({ task }) => task.Status.State !== "pending")

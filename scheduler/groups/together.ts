@@ -16,7 +16,7 @@ import { isDesiredRunning, mayBeAlive } from "../tasks.ts"
 import { mayHaveClaims } from "../volumes/claims.ts"
 import { awaitsSurvey } from "../volumes/preference.ts"
 import { firmTies, type Group, keyTies, type Member, servicesOf, TieGraph } from "./graph.ts"
-import { type Crew, crewOf, joinCrews, NodeChoice, type Wanted } from "./node-choice.ts"
+import { type GroupTasks, groupTasksOf, joinGroupTasks, NodeChoice, type Wanted } from "./node-choice.ts"
 
 interface Turn {
   readonly tx: Transaction
@@ -29,7 +29,7 @@ interface Turn {
    */
   readonly awaited: Map<string, string>
   /** Whether a group could go to a node that has yet to register. The placer then delays each of its tasks too. */
-  readonly awaitsNodes: (crew: Crew) => boolean
+  readonly awaitsNodes: (tasks: GroupTasks) => boolean
 }
 
 /** A replica whose group has to be checked. */
@@ -70,7 +70,7 @@ export class Together {
       nodes,
       graph,
       awaited: this.#awaited,
-      awaitsNodes: ({ wanted }: Crew): boolean => {
+      awaitsNodes: ({ wanted }: GroupTasks): boolean => {
         const suitsAll = (nodeId: string): boolean => wanted.every(({ request }) => suits(nodes.get(nodeId), request))
         const until = this.#arrivals.waitUntil(now, suitsAll)
         this.#awaitsNodesUntil ??= until
@@ -143,7 +143,7 @@ const awaitsAnswers = (task: Task | undefined): boolean => task?.Folders?.IsOpen
 /** Brings a group's tasks onto one node. Returns whether nothing is left to do. */
 function* gatherGroup(turn: Turn, group: Group): Work<boolean> {
   const parts = partsOf(turn, group)
-  const whole = joinCrews(parts)
+  const whole = joinGroupTasks(parts)
   const movable = new Set(parts.flatMap((part) => movableIn(turn, part)))
   for (const part of parts) if (isUnited(part.wanted)) for (const entry of part.wanted) noteTie(turn, entry)
   if (movable.size === 0) return true
@@ -155,7 +155,8 @@ function* gatherGroup(turn: Turn, group: Group): Work<boolean> {
   }
 
   // Parts that have a place go first, so that the others know what capacity is left beside them.
-  const hasPlace = ({ wanted }: Crew): boolean => wanted.some(({ task, home, data }) => task.NodeID ?? home ?? data)
+  const hasPlace = ({ wanted }: GroupTasks): boolean =>
+    wanted.some(({ task, home, data }) => task.NodeID ?? home ?? data)
   const isFree = !hasPlace(whole) && whole.wanted.every(({ preferred }) => preferred === undefined)
   if (isFree && turn.awaitsNodes(whole)) return false
   for (const part of parts.toSorted((a, b) => Number(hasPlace(b)) - Number(hasPlace(a)))) {
@@ -165,13 +166,13 @@ function* gatherGroup(turn: Turn, group: Group): Work<boolean> {
   return false
 }
 
-function partsOf({ tx, nodes, graph }: Turn, { members }: Group): ReadonlyArray<Crew> {
-  const parts: Array<Crew> = []
+function partsOf({ tx, nodes, graph }: Turn, { members }: Group): ReadonlyArray<GroupTasks> {
+  const parts: Array<GroupTasks> = []
   const left = new Set(members)
   for (const member of left) {
     const part = graph.groupOf(member, firmTies)
     for (const other of part.members) left.delete(other)
-    parts.push(crewOf(tx, nodes, part.members))
+    parts.push(groupTasksOf(tx, nodes, part.members))
   }
   return parts
 }
@@ -186,7 +187,7 @@ const sharesHost = ({ graph }: Turn, { member }: Wanted): boolean =>
   graph.tiesOf(member.service).some((tie) => tie.isFirm && !keyTies(tie))
 
 /** The tasks without data that need a node, or have one and may be replaced for their group. */
-function movableIn(turn: Turn, { wanted }: Crew): ReadonlyArray<Wanted> {
+function movableIn(turn: Turn, { wanted }: GroupTasks): ReadonlyArray<Wanted> {
   const isSplit = !isUnited(wanted)
   const isApartFromKey = (entry: Wanted): boolean => {
     const { members } = turn.graph.groupOf(entry.member, keyTies)
@@ -204,7 +205,7 @@ function movableIn(turn: Turn, { wanted }: Crew): ReadonlyArray<Wanted> {
   })
 }
 
-function bring(turn: Turn, entry: Wanted, part: Crew, info: NodeInfo): void {
+function bring(turn: Turn, entry: Wanted, part: GroupTasks, info: NodeInfo): void {
   const { tx, choice } = turn
   const { task, request } = entry
   const passes = new Pipeline(request).passes(info)
@@ -231,7 +232,7 @@ function bring(turn: Turn, entry: Wanted, part: Crew, info: NodeInfo): void {
  * Whether a node will soon have capacity: it has yet to register with a new leader, or a task that is being replaced still
  * holds its ports and reservations.
  */
-const isAboutToFit = ({ id, node }: NodeInfo, { alive }: Crew): boolean =>
+const isAboutToFit = ({ id, node }: NodeInfo, { alive }: GroupTasks): boolean =>
   node?.Status.State === "unknown" || alive.some(({ nodeId }) => nodeId === id)
 
 /**

@@ -109,9 +109,9 @@ export class RestartSupervisor implements ControlLoop {
     // loop.
     if (verdict === "restart" && this.#starts.has(task.ID)) return
     // A task that still serves gets here only because its node is drained.
-    const clearance = isKept ? "overdue" : this.#pace.ask(turn, [task])
-    if (clearance === "waiting") return
-    const cause = clearance === "overdue" ? { ...endOf(task, node), Detail: overdueDetail } : endOf(task, node)
+    const permission = isKept ? "overdue" : this.#pace.ask(turn, [task])
+    if (permission === "waiting") return
+    const cause = permission === "overdue" ? { ...endOf(task, node), Detail: overdueDetail } : endOf(task, node)
     stopTask(turn.tx, task.ID, "shutdown", cause)
     if (policyOf(turn.tx).sharesReplacements && isTakenByAnother(turn.tx, service, task)) return
     if (verdict === "restart" && mayRestart(turn.tx, task)) this.#restart(turn, service, task, node, cause)

@@ -20,7 +20,7 @@ import { createdAt } from "../../core/store/steady-time.ts"
 import { slotKey } from "../../core/store/tables.ts"
 import { each, type Work } from "../../core/work.ts"
 import { dataFoldersIn } from "../data/holdings.ts"
-import { localServerOf, rivalsByNode } from "../data/local-servers.ts"
+import { conflictsByNode, localServerOf } from "../data/local-servers.ts"
 import { lastNodeOf } from "../data/past-tasks.ts"
 import {
   isForcedToMove,
@@ -121,7 +121,7 @@ function claimOf(reader: Reader, now: Instant, facts: NodeFacts, task: Task): Ca
   function on(nodeId: string | undefined, fields: Partial<CapacityClaim> = {}): CapacityClaim | undefined {
     const info = nodes.get(nodeId ?? "")
     if (info?.node?.Status.State !== "ready" || !(isAsked || suits(info, request))) return undefined
-    return isAsked || !rivalsByNode(reader, task).has(info.id) ? { task, info, request, ...fields } : undefined
+    return isAsked || !conflictsByNode(reader, task).has(info.id) ? { task, info, request, ...fields } : undefined
   }
 
   const promised = promisedNodeOf(reader, task)

@@ -14,7 +14,7 @@ import type { Instant } from "../../core/instant.ts"
 import { specId, type Task } from "../../core/model/task.ts"
 import { policyOf } from "../../core/store/policy.ts"
 import type { Reader } from "../../core/store/reader.ts"
-import { localServerOf, rivalsByNode } from "../data/local-servers.ts"
+import { conflictsByNode, localServerOf } from "../data/local-servers.ts"
 import {
   isAnswerDue,
   isKeptFrom,
@@ -23,7 +23,7 @@ import {
   type Whereabouts,
   whereabouts,
 } from "../data/whereabouts.ts"
-import { folderWaitReason, rivalWaitReason } from "../folders/advice.ts"
+import { conflictWaitReason, folderWaitReason } from "../folders/advice.ts"
 import { localFoldersOf } from "../folders/local-folders.ts"
 import { mayMeetHolder } from "../folders/network-storage.ts"
 import { mountingSpec, runsAlone } from "../folders/rules.ts"
@@ -78,17 +78,17 @@ export function destinationOf(search: Search, facts: Facts, task: Task, isGroupU
   const { reader, now } = search
   const own = ownDestination(search, facts, task, isGroupUndecided)
   if (own.type === "wait") return own
-  const rivals = rivalsByNode(reader, task)
+  const conflicts = conflictsByNode(reader, task)
   const barred = barredNodes(reader, task)
-  const isTaken = ({ id }: NodeInfo): boolean => rivals.has(id) || barred.has(id)
-  if (rivals.size + barred.size === 0 || (own.type === "node" && !isTaken(own.info))) return own
+  const isTaken = ({ id }: NodeInfo): boolean => conflicts.has(id) || barred.has(id)
+  if (conflicts.size + barred.size === 0 || (own.type === "node" && !isTaken(own.info))) return own
 
   function waitAt({ id }: NodeInfo): Destination {
-    const rival = rivals.get(id)
-    return { type: "wait", reason: rival ? rivalWaitReason(reader, task, id, rival) : barred.get(id) }
+    const conflict = conflicts.get(id)
+    return { type: "wait", reason: conflict ? conflictWaitReason(reader, task, id, conflict) : barred.get(id) }
   }
   const hasOneNode = runsAlone(mountingSpec(reader, task)) || pinOf(reader, task)
-  if (own.type === "node" && hasOneNode && rivals.has(own.info.id)) return waitAt(own.info)
+  if (own.type === "node" && hasOneNode && conflicts.has(own.info.id)) return waitAt(own.info)
 
   const request = facts.nodes.requestOf(reader, task)
   const pipeline = new Pipeline(request)

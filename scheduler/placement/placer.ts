@@ -7,9 +7,9 @@ import type { Random } from "../../core/random.ts"
 import type { Applied, AppliedTo } from "../../core/store/change.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { each, scan, type Work } from "../../core/work.ts"
-import { rivalsByNode } from "../data/local-servers.ts"
+import { conflictsByNode } from "../data/local-servers.ts"
 import { isKeptFrom } from "../data/whereabouts.ts"
-import { folderWaitReason, rivalWaitReason } from "../folders/advice.ts"
+import { conflictWaitReason, folderWaitReason } from "../folders/advice.ts"
 import { isDesiredRunning } from "../tasks.ts"
 import { mayReturnHome } from "../volumes/binding.ts"
 import { Arrivals } from "./arrivals.ts"
@@ -234,10 +234,10 @@ export class Placer implements NodeFacts {
     for (const [id, request] of this.#waiting.onNode(nodeId)) {
       const pipeline = new Pipeline(request)
       const task = reader.get("tasks", id)
-      const rival = task && rivalsByNode(reader, task).get(nodeId)
+      const conflict = task && conflictsByNode(reader, task).get(nodeId)
       const takeBack = this.reserved.lend(reader, id)
       if (task && isKeptFrom(reader, task, nodeId)) explainWait(round, task, folderWaitReason(reader, task, [nodeId]))
-      else if (task && rival) explainWait(round, task, rivalWaitReason(reader, task, nodeId, rival))
+      else if (task && conflict) explainWait(round, task, conflictWaitReason(reader, task, nodeId, conflict))
       else if (pipeline.passes(info)) {
         this.#assign(round, id, info, request, true)
         this.#waiting.remove(id)

@@ -4,7 +4,7 @@ import { policyOf } from "../../core/store/policy.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import { withFields } from "../../core/with-fields.ts"
 import { each, scan, type Work } from "../../core/work.ts"
-import { rivalsByNode } from "../data/local-servers.ts"
+import { conflictsByNode } from "../data/local-servers.ts"
 import { localFoldersOf } from "../folders/local-folders.ts"
 import { holderAgainst, noteServedData } from "../folders/network-storage.ts"
 import { Together } from "../groups/together.ts"
@@ -123,7 +123,7 @@ function recordCapacityDecisions(tx: Transaction, { answers, evictions }: Decisi
 /** Whether a placement of this very round rules out the node: that of another server, or of a writer of its folder. */
 const isOvertaken = (tx: Transaction, task: Task, nodeId: string): boolean =>
   holderAgainst(tx, task, nodeId) !== undefined ||
-  rivalsByNode(tx, task).has(nodeId) ||
+  conflictsByNode(tx, task).has(nodeId) ||
   localFoldersOf(tx, task).some(({ admits }) => !admits(nodeId))
 
 const assigned = (tx: Transaction, Message: string): TaskStatus => ({

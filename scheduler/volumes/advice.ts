@@ -72,7 +72,7 @@ export function missingAdvice(reader: Reader, record: VolumeRecord): string {
 export const orEmpty = ", or add --empty to start without data"
 
 /** Advice for a service that needs another's volume, and whose constraints exclude its home. */
-export const guestAdvice = ({ ID }: VolumeRecord): string =>
+export const excludedHomeAdvice = ({ ID }: VolumeRecord): string =>
   `change them, or run 'drydock volume move ${shellWord(ID)} NODE'. If the service is to have its own copy, give it the label ${volumeLabel}=per-node`
 
 /**

@@ -8,7 +8,7 @@ import { applyImportReport } from "./imports.ts"
 import { applyToMove } from "./move-reports.ts"
 import { copyLookId, guardId, heldSince } from "./orders.ts"
 import { noteCopy } from "./other-copies.ts"
-import { applyMerge, mergeId } from "./project-files/strays.ts"
+import { applyMerge, mergeId } from "./project-files/second-copies.ts"
 import {
   ageOf,
   changeVolume,

@@ -50,8 +50,8 @@ function fits(services: ReadonlyArray<ServiceSpec>, workers: number, size: Capac
     // The engine refuses a limit of more CPUs than it has.
     if ((spec.TaskTemplate.Resources?.Limits?.NanoCPUs ?? 0) > size.NanoCPUs) return false
     // An unconstrained task may be placed on the pinned node first, so both must fit.
-    const guests = isOnOneHost ? unconstrained : []
-    if (guests.some((guest) => resources.some((one) => reserved(spec, one) + reserved(guest, one) > size[one])))
+    const others = isOnOneHost ? unconstrained : []
+    if (others.some((other) => resources.some((one) => reserved(spec, one) + reserved(other, one) > size[one])))
       return false
     // More workers do not help a service that is constrained to managers or to one host.
     return isOnOneHost || isOnlyOn("manager", spec)

@@ -1,4 +1,4 @@
-// `node:fs` in a zone that has a folder of its own. An asynchronous call there is performed by its synchronous twin, at
+// `node:fs` in a zone that has a folder of its own. An asynchronous call there is performed by its synchronous version, at
 // the virtual time that the zone chooses. Other paths and other zones get Node's own functions.
 import { createRequire } from "node:module"
 import { resolve } from "node:path"
@@ -60,7 +60,7 @@ function writeOf(files: ZoneFiles, name: string, args: Args): FileWrite | undefi
 
 /**
  * Calls `perform`, unless the call's signal is aborted. `readFile`, `writeFile` and `appendFile` take one, which their
- * synchronous twins ignore.
+ * synchronous versions ignore.
  */
 function performUnlessAborted(files: ZoneFiles, name: string, args: Args): unknown {
   const { signal } = Object(args.at(-1))

@@ -16,7 +16,7 @@ const projects = sampleProjects(seed, count).map((project) => ({
   ...project,
   proxy: undefined,
   isBuilt: false,
-  hasGuest: false,
+  hasStandalone: false,
 }))
 
 it.skipIf(missingDockerd() !== undefined)(

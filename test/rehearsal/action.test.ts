@@ -1,7 +1,7 @@
 import { expect, it } from "vitest"
 import { type Action, targetOf } from "../../rehearsal/action.ts"
 import { settingsSchema } from "../../rehearsal/file/schema.ts"
-import { type Footprint, guestsOf, isUntouched } from "../../rehearsal/footprint.ts"
+import { type Footprint, isUntouched, servicesMovedInto } from "../../rehearsal/footprint.ts"
 import { Rehearsal } from "../../rehearsal/rehearsal.ts"
 import { nodesOf } from "../../sim/assumptions/nodes.ts"
 
@@ -56,6 +56,6 @@ it("a node's loss can reuse a cluster in which a service has moved to that node,
   })
   const [first, now] = [footprint("b"), footprint("a")]
   const scenario = { kind: "node lost", title: "", node: "a", steps: [{ crash: "a" }] } as const
-  expect(guestsOf(scenario, first, now)).toEqual(["db"])
+  expect(servicesMovedInto(scenario, first, now)).toEqual(["db"])
   expect([true, false].map((isAloof) => isUntouched(scenario, first, now, () => isAloof))).toEqual([true, false])
 })

@@ -67,7 +67,7 @@ export interface Extras {
   /** `app` and `db` write to one named volume. */
   readonly sharesVolume?: boolean
   /** A container is started on the project's network, from the host of `app`. */
-  readonly hasGuest?: boolean
+  readonly hasStandalone?: boolean
 }
 
 export interface Project extends Extras {
@@ -183,7 +183,7 @@ function withExtras(project: Project, { proxy, isBuilt = false, sharesVolume }: 
     proxy: isSingle || proxy === "socket" ? proxy : undefined,
     isBuilt,
     sharesVolume: canShare,
-    hasGuest: true,
+    hasStandalone: true,
   }
 }
 

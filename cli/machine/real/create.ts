@@ -37,7 +37,7 @@ import { checkPorts, enterCluster, type MembershipOptions, planPeer } from "./me
 import { readPackage } from "./package.ts"
 import {
   checkClusterIsLost,
-  checkNoRival,
+  checkNoSecondCluster,
   describeOccupied,
   describeRestored,
   restoreCluster,
@@ -193,7 +193,7 @@ async function save(cli: Cli, { server, ssh, cluster, view, backup }: Situation)
 
   // Read the context again, because another command may have saved a server meanwhile.
   const { context, servers: latest } = readCluster(cli.env, cluster.context)
-  if (backup) checkNoRival({ name, ssh }, cluster, latest)
+  if (backup) checkNoSecondCluster({ name, ssh }, cluster, latest)
   const servers = backup ? [] : latest
   if (servers.length > 0 && !servers.some((other) => nodeOf(other, nodes)))
     throw new CliError(`the context ${context} has got another cluster meanwhile. Create the first machine by itself`)

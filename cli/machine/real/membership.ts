@@ -52,10 +52,10 @@ export async function planPeer(
   if (!isIPv4(address) || /^(127|0)\./.test(address))
     throw new CliError(`pass the IPv4 address at which other nodes reach ${server.name} as --advertise-addr`)
   // Behind NAT, servers in different networks may have the same private address.
-  const twin = nodes.find((node) => isWell(node) && addressOfNode(node) === address)
-  if (twin)
+  const other = nodes.find((node) => isWell(node) && addressOfNode(node) === address)
+  if (other)
     throw new CliError(
-      `the node ${nameOf(twin)} has the address ${address} too. Pass the one at which other nodes reach ${server.name} as --advertise-addr`,
+      `the node ${nameOf(other)} has the address ${address} too. Pass the one at which other nodes reach ${server.name} as --advertise-addr`,
     )
 
   const direct = nodes.filter((node) => !usesTunnel(node)).map(addressOfNode)

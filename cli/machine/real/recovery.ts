@@ -127,18 +127,18 @@ export async function restoreCluster(cli: Cli, own: Peer, context: string, backu
 }
 
 /** Throws CliError if another command has saved a server since `before` was read, as a second restore does. */
-export function checkNoRival(
+export function checkNoSecondCluster(
   own: Pick<SavedServer, "name" | "ssh">,
   before: SavedCluster,
   latest: ReadonlyArray<SavedServer>,
 ): void {
   // The ID is not enough: a server that restores under a lost node's name gets that node's ID.
-  const rival = latest.find(
+  const other = latest.find(
     ({ nodeId, ssh }) => !before.servers.some((old) => old.nodeId === nodeId && old.ssh === ssh),
   )
-  if (rival === undefined) return
+  if (other === undefined) return
   throw new CliError(
-    `another command has saved ${rival.ssh} in the context ${before.context} meanwhile, so ${own.name} now runs a second cluster. Stop it:\n` +
+    `another command has saved ${other.ssh} in the context ${before.context} meanwhile, so ${own.name} now runs a second cluster. Stop it:\n` +
       `  drydock -H ${shellWord(apiAddress(own))} swarm leave --force`,
   )
 }

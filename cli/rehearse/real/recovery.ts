@@ -95,11 +95,11 @@ function lookAt(status: ClusterStatus | undefined, { stack, killed, stuck }: Wat
     const { state, running, desired } = condition
     const name = descope(stack, Spec.Name)
     if (outlooks[state] !== "well") {
-      const isOnProbation = state === "degraded" && running >= desired
+      const lacksMinUptime = state === "degraded" && running >= desired
       return {
         name,
         text: `${name} is ${state.replace("-", " ")}`,
-        isStarting: outlooks[state] === "changing" || isOnProbation,
+        isStarting: outlooks[state] === "changing" || lacksMinUptime,
       }
     }
     // A check's state in the cluster is ignored, because the rehearsal's own runs of it are newer.

@@ -35,10 +35,10 @@ export interface FolderFacts {
 }
 
 /**
- * How two nodes' folders are related. "twin" means that both are local and have the same identity, so the disk was
+ * How two nodes' folders are related. "clone" means that both are local and have the same identity, so the disk was
  * moved or cloned.
  */
-export type FolderRelation = "shared" | "twin" | "copy" | "unknown"
+export type FolderRelation = "shared" | "clone" | "copy" | "unknown"
 
 export const haveSameIdentity = (a: FolderFacts = {}, b: FolderFacts = {}): boolean =>
   a.Inode !== undefined && a.Inode === b.Inode && (!a.Birth || !b.Birth || a.Birth === b.Birth)
@@ -48,7 +48,7 @@ export function compareFolders(a: FolderFacts = {}, b: FolderFacts = {}): Folder
   if (onNetwork === 2) return "shared"
   if (!a.Inode || !b.Inode || !a.Storage || !b.Storage) return "unknown"
   if (!haveSameIdentity(a, b)) return "copy"
-  return onNetwork === 1 ? "shared" : "twin"
+  return onNetwork === 1 ? "shared" : "clone"
 }
 
 /** A node's report about a folder. It has `Facts` if the folder has files, or is an empty share. */
@@ -94,7 +94,7 @@ export interface FolderSurvey {
 
 /** Why the folder on which a replica has started may not have its data. */
 export type FolderDoubt =
-  /** `Node` has the folder on which the replica ran before. */
+  /** `Node` has the folder on which the replica ran before. "twin" is the stored name of the relation "clone". */
   | { readonly Kind: "copy" | "twin"; readonly Node: string }
   /** The folder on the replica's own node had files, but was empty at a restart. */
   | { readonly Kind: "emptied"; readonly Former: FolderFacts }

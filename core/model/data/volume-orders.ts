@@ -18,7 +18,7 @@ export interface ImageToPull {
 
 /** The exceptions to who may write to a volume at the same time. By default, tasks may and other containers may not. */
 export interface Sharing {
-  /** Pairs of services that must not write at the same time. */
+  /** Pairs of conflicting services, which must not write at the same time. */
   readonly rivals: ReadonlyArray<readonly [string, string]>
   /** Services that may start beside any container. */
   readonly open: ReadonlyArray<string>

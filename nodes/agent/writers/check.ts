@@ -19,7 +19,7 @@ import type { Assignment } from "../../protocol/dispatcher.ts"
 import { taskIdLabel } from "../container-request.ts"
 import { type Launch, met, type PreconditionState } from "../preconditions/precondition.ts"
 import { serviceSpecOf } from "../service-spec.ts"
-import { asServer, findObstacle, findRivalServer, type Start, type Writer } from "./rules.ts"
+import { asServer, findConflictingServer, findObstacle, type Start, type Writer } from "./rules.ts"
 import { describeObstacle, remedyFor } from "./words.ts"
 
 /** Applies rules.ts to one task. Each answer needs a new listing of the engine's containers, and is used once. */
@@ -75,7 +75,7 @@ export class WriterCheck {
       if (listing === undefined) return false
       const start = { ...startOf(launch, listing.own, false), hasRun: true }
       const server = serverOf(start.own)
-      const other = server && findRivalServer(start, server, othersIn(launch, listing))
+      const other = server && findConflictingServer(start, server, othersIn(launch, listing))
       if (server === undefined || other === undefined) return report({})
       const theirs = serverOf(other)
       const isCertain = server.isCertain && theirs?.isCertain && theirs.directory === server.directory

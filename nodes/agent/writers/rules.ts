@@ -6,7 +6,7 @@
  *    A container that only has a database's mount point counts only at the first start on that data, or if it has the
  *    same image and command. Such look-alikes do not wait for each other where another service is certainly the server.
  * 2. A job or a step waits while a database of its project, to whose directory it writes, would wait by rule 1.
- * 3. On a protected volume, a task waits for a service that the leader calls its rival, such as its former self.
+ * 3. On a protected volume, a task waits for a service that the leader has found to conflict with it, such as its former self.
  * 4. There it also waits for a standalone writer that may be the same program, or that may be a restore.
  *    Once a certain server has run there, a mount point alone does not make a container the same program.
  *
@@ -16,11 +16,11 @@
 import { minutes } from "../../../core/instant.ts"
 import { isWithin, repositoryOf } from "../../../core/model/data/databases.ts"
 import {
-  areRivalServers,
+  areConflictingServers,
   hasOnlyMountPoint,
   type ImageAndCommand,
   isKnownClient,
-  isToleratedRival,
+  isToleratedConflict,
   type MountedServer,
   mayBeSameDirectory,
   type PlacedMount,
@@ -77,24 +77,24 @@ export function findObstacle(start: Start, others: ReadonlyArray<Writer>): Obsta
 }
 
 /** The running container that is a second server on the directory of `server`, also if the two can share it. */
-export function findRivalServer(start: Start, server: Server, others: ReadonlyArray<Writer>): Writer | undefined {
+export function findConflictingServer(start: Start, server: Server, others: ReadonlyArray<Writer>): Writer | undefined {
   const { own, hasRun } = start
   if (!server.isCertain && hasCertainServer(start, server, others))
-    return rivalAmong({ ...server, ownImage: undefined, hasRun }, others)
-  return rivalAmong({ ...server, hasRun, program: own }, others)
+    return conflictAmong({ ...server, ownImage: undefined, hasRun }, others)
+  return conflictAmong({ ...server, hasRun, program: own }, others)
 }
 
 /** The container that a database waits for. A certain server comes first, because it does the most harm. */
-function rivalAmong(server: ProjectDatabase, others: ReadonlyArray<Writer>): Writer | undefined {
+function conflictAmong(server: ProjectDatabase, others: ReadonlyArray<Writer>): Writer | undefined {
   const { hasRun, program } = server
   const isLookAlike = (other: Writer): boolean =>
     program !== undefined && hasSameImage(program, other) && program.command.join() === other.command.join()
-  const rivals = others.filter((other) => {
+  const conflicts = others.filter((other) => {
     const theirs = other.isRunning ? serverOf(other) : undefined
-    if (theirs === undefined || !areRivalServers(server, theirs)) return false
-    return !isToleratedRival({ hasOnlyMountPoint: hasOnlyMountPoint(other) }, hasRun === true) || isLookAlike(other)
+    if (theirs === undefined || !areConflictingServers(server, theirs)) return false
+    return !isToleratedConflict({ hasOnlyMountPoint: hasOnlyMountPoint(other) }, hasRun === true) || isLookAlike(other)
   })
-  return rivals.find((other) => serverOf(other)?.isCertain) ?? rivals[0]
+  return conflicts.find((other) => serverOf(other)?.isCertain) ?? conflicts[0]
 }
 
 /** Whether another service is certainly the server of this directory. */
@@ -115,7 +115,7 @@ const hasSameImage = (a: ImageAndCommand, b: ImageAndCommand): boolean =>
  */
 function otherServer(start: Start, running: ReadonlyArray<Writer>): Obstacle | undefined {
   const server = serverOf(start.own)
-  const other = server && !server.canShare ? findRivalServer(start, server, running) : undefined
+  const other = server && !server.canShare ? findConflictingServer(start, server, running) : undefined
   return server && other && { other, mount: server.mount, isServer: true }
 }
 
@@ -131,7 +131,7 @@ function formerServer(start: Start, running: ReadonlyArray<Writer>): Obstacle | 
   const { own } = start
   const server = isKnownClient(own) ? undefined : (serverOf(own) ?? asServer(own))
   const outside = running.filter(({ project }) => project !== own.project)
-  const other = server && findRivalServer(start, { ...server, hasShareLabel: false }, outside)
+  const other = server && findConflictingServer(start, { ...server, hasShareLabel: false }, outside)
   return server && other && { other, mount: server.mount, isServer: true }
 }
 
@@ -146,13 +146,13 @@ function serverOfOwnDatabase(start: Start, running: ReadonlyArray<Writer>): Obst
     const isWaiting = !running.some((other) => other.service === service)
     // A server's own `pre_start` step does not count as a first start on the data, even if the server is being renamed.
     const hasRun = database.hasRun === true || (start.hasRun && serverOf(own)?.isCertain === true)
-    const other = isWaiting ? rivalAmong({ ...database, hasRun }, running) : undefined
+    const other = isWaiting ? conflictAmong({ ...database, hasRun }, running) : undefined
     if (mount && other) return { other, mount, isServer: true }
   }
   return undefined
 }
 
-/** Rules 3 and 4: finds a rival service, or a standalone container, that writes to one of the protected volumes. */
+/** Rules 3 and 4: finds a conflicting service, or a standalone container, that writes to one of the protected volumes. */
 function otherWriter(start: Start, running: ReadonlyArray<Writer>, all: ReadonlyArray<Writer>): Obstacle | undefined {
   const { own, origin, protectedVolumes } = start
   const earlierTasks = all.filter(({ service }) => service === own.service || service === origin)
@@ -163,7 +163,7 @@ function otherWriter(start: Start, running: ReadonlyArray<Writer>, all: Readonly
     const other = running.find((other) => {
       const theirs = other.mounts.filter(({ volume, isWritable }) => isWritable && volume === mount.volume)
       if (theirs.length === 0) return false
-      if (other.service !== undefined) return areRivalServices(sharing, own.service ?? "", other.service)
+      if (other.service !== undefined) return areConflictingServices(sharing, own.service ?? "", other.service)
       if (sharing.containers?.includes(other.name)) return false
 
       const hasSameTarget = theirs.some(({ target }) => target === mount.target)
@@ -187,7 +187,7 @@ function isMereNeighbour({ own, hasRun, isSideWork, databases }: Start, mount: L
   return !(isWithin(server.directory, mount.place) && other.imageVolumes?.includes(mount.target))
 }
 
-const areRivalServices = ({ rivals }: Sharing, a: string, b: string): boolean =>
+const areConflictingServices = ({ rivals }: Sharing, a: string, b: string): boolean =>
   a !== b && rivals.some((pair) => pair.includes(a) && pair.includes(b))
 
 const hasRunBeside = ({ ran: a }: Writer, { ran: b }: Writer): boolean =>

@@ -4,7 +4,7 @@ import { apiError } from "../../../core/errors.ts"
 import type { HostFolders } from "../../api/backend.ts"
 import { isTaskExec } from "../../api/drydock/task-exec.ts"
 import { accessError } from "../../api/guards/access.ts"
-import { guestError } from "../../api/guards/host-folders-guard.ts"
+import { anonymousClientError } from "../../api/guards/host-folders-guard.ts"
 import { closeWhenAbandoned } from "../../api/http/connections.ts"
 import { plainTarget } from "../../api/http/plain-target.ts"
 import { splitVersion } from "../../api/http/protocol-version.ts"
@@ -80,7 +80,7 @@ export function makeApiHandlers(options: ApiHandlerOptions): ApiHandlers {
     const { hostFolders } = options
     return (
       accessError({ host: request.headers.host, origin: request.headers.origin }, options.hosts) ??
-      (hostFolders && !trust.anyHost ? guestError(request, hostFolders) : undefined)
+      (hostFolders && !trust.anyHost ? anonymousClientError(request, hostFolders) : undefined)
     )
   }
   const reportWhenAnswered = (request: IncomingMessage, response: ServerResponse) => {

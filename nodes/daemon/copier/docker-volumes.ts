@@ -7,7 +7,7 @@ import { judgeCopy, leadsTo, markToWrite } from "../../../core/model/data/volume
 import { messageOf } from "../../../core/thrown.ts"
 import { disconnected, reporting, reportUnless } from "../../../core/unexpected.ts"
 import type { UnixAddress } from "../../engine/client/client.ts"
-import { mergeStray } from "../../engine/project-files/strays.ts"
+import { mergeSecondCopy } from "../../engine/project-files/second-copies.ts"
 import {
   type MarksListed,
   receiveError,
@@ -204,7 +204,7 @@ export class DockerVolumes implements DaemonVolumes {
   async #merge({ name, into }: Command<"merge">): Promise<string | undefined> {
     const disk = await this.openDisk()
     if (disk === undefined) throw new Error("the daemon cannot reach the engine's volumes")
-    const note = await disk.run(mergeStray(disk.files, name, into))
+    const note = await disk.run(mergeSecondCopy(disk.files, name, into))
     await disk.flush()
     return note
   }

@@ -6,7 +6,7 @@ import { type ContainerRequest, isNoSuchContainer } from "../engine.ts"
 import type { ContainerInspect } from "./api-types.ts"
 import type { DockerClient } from "./client.ts"
 import type { EngineError } from "./error.ts"
-import { ownerLabel } from "./fillers.ts"
+import { ownerLabel } from "./volume-populator.ts"
 
 /** Limits the logs of a project's containers, unless the engine has another log driver or a limit of its own. */
 export class LogRotation {
@@ -35,7 +35,7 @@ export class LogRotation {
 
   /**
    * Finds out whether the engine's logs are unlimited. The API shows an engine's log options only in its containers, so
-   * this creates one and never starts it. The container has the label of fillers, so a sweep removes it after a crash.
+   * this creates one and never starts it. The container has the label of helper containers, so a sweep removes it after a crash.
    * A sweep may also remove it too early, and then the probe is repeated.
    */
   #probe(Image: string | undefined): Effect.Effect<boolean, EngineError> {

@@ -26,9 +26,9 @@ import type { ContainerInspect } from "./api-types.ts"
 import type { DockerClient } from "./client.ts"
 import { containerUser } from "./container-user.ts"
 import { EngineError } from "./error.ts"
-import { Fillers, volumeNames } from "./fillers.ts"
 import { mountSubpath, refuseLinks, volumeAt } from "./single-files.ts"
 import { Spares } from "./spares.ts"
+import { VolumePopulator, volumeNames } from "./volume-populator.ts"
 
 export interface ProjectFilesOptions {
   readonly docker: DockerClient
@@ -69,9 +69,9 @@ export const hasAdoptedVolume = (
 /** Prepares the volumes that hold a project's files, and the anonymous volumes that a project keeps between tasks. */
 export class ProjectFiles {
   readonly #options: ProjectFilesOptions
-  readonly #fillers: Fillers
+  readonly #populator: VolumePopulator
   /**
-   * Held while volumes are filled or swept, so that no task sees a half-filled volume and no sweep removes a filler in
+   * Held while volumes are filled or swept, so that no task sees a half-filled volume and no sweep removes a helper container in
    * use.
    */
   readonly #lock = Semaphore.makeUnsafe(1)
@@ -88,7 +88,7 @@ export class ProjectFiles {
 
   constructor(options: ProjectFilesOptions) {
     this.#options = options
-    this.#fillers = new Fillers(options.docker, options.nodeId)
+    this.#populator = new VolumePopulator(options.docker, options.nodeId)
   }
 
   /** Unpacks the files for a task's replacement while the task still runs. That is the slow part of the preparation. */
@@ -101,11 +101,11 @@ export class ProjectFiles {
         isShared && copiesOf(disk.files, Path).some((name) => readManifest(disk.files, name).image === image)
       if (yield* onDisk(hasCopy)) return
 
-      const { Source: volume = "" } = yield* this.#fillers.fill(image)
+      const { Source: volume = "" } = yield* this.#populator.fill(image)
       const entries = isShared ? yield* onDisk(() => disk.run(readRelease(disk.files, volume))) : undefined
       // The files are flushed now, so that the flush after the renewal need not write them all.
       if (isShared) yield* onDisk(() => disk.flush())
-      yield* this.#fillers.release
+      yield* this.#populator.release
       this.#spares.add({ taskId, image, volume, entries })
     })
     return this.#filling(steps).pipe(orReport("cannot unpack a project's files ahead of an update"))
@@ -116,7 +116,7 @@ export class ProjectFiles {
     const hasFiles = request.spec.ContainerSpec?.Mounts?.some(filesImageOf)
     const plain = Effect.suspend(() => Effect.map(create(request), (containerId) => ({ containerId })))
     if (request.volumesFrom !== undefined) return Effect.andThen(this.beforeStart(request.volumesFrom), plain)
-    if (hasFiles) return this.#filling(this.#create(request, create, this.#fillers.release))
+    if (hasFiles) return this.#filling(this.#create(request, create, this.#populator.release))
     return request.kept ? this.#create(request, create, Effect.void) : plain
   }
 
@@ -239,7 +239,7 @@ export class ProjectFiles {
   #filled(mount: Mount, index: number): Effect.Effect<ReadonlyArray<Mount>, EngineError> {
     const image = filesImageOf(mount)
     if (image === undefined) return Effect.succeed([mount])
-    const fill = () => this.#fillers.fill(image, mount, mount.Source ? undefined : this.#spares.take(image)?.volume)
+    const fill = () => this.#populator.fill(image, mount, mount.Source ? undefined : this.#spares.take(image)?.volume)
     return Effect.flatMap(sharedPathOf(mount) ? Effect.succeed(mount) : fill(), (whole) =>
       whole.VolumeOptions?.Subpath ? mountSubpath(this.#options.docker, whole, index) : Effect.succeed([whole]),
     )
@@ -256,10 +256,10 @@ export class ProjectFiles {
       // A watch may be left from a pruned volume of the same name.
       disk.unwatch(copy.volume)
       const spare = this.#spares.take(copy.image)
-      const { Source = "" } = yield* this.#fillers.fill(copy.image, undefined, spare?.volume)
+      const { Source = "" } = yield* this.#populator.fill(copy.image, undefined, spare?.volume)
       const entries = spare?.entries ?? (yield* onDisk(() => disk.run(readRelease(disk.files, Source))))
       const renewal = yield* onDisk(() => disk.run(takeRelease(disk.files, copy.volume, Source, copy.image, entries)))
-      yield* this.#fillers.release
+      yield* this.#populator.release
       this.#isSweepDue = true
 
       yield* onDisk(() => disk.flush().then(() => commitRenewal(disk.files, copy, renewal)))
@@ -273,7 +273,7 @@ export class ProjectFiles {
     const label = [`${copyLabel}=${nodeId}`]
     const steps = Effect.gen({ self: this }, function* () {
       this.#spares.clear()
-      const hasPrivateCopies = yield* this.#fillers.removeUnused
+      const hasPrivateCopies = yield* this.#populator.removeUnused
       for (const name of yield* volumeNames(docker, { label, dangling: ["true"] })) {
         const disk = yield* this.#disk
         disk?.unwatch(name)

@@ -15,7 +15,7 @@ export const versionOf = (entry: ShippedEntry | undefined): string =>
   entry === undefined ? "none" : digestOf(`${entry.type} ${entry.digest}`).slice(0, 12)
 
 /**
- * The folder for files that are set aside. `origin` is the image or the stray copy in which they were in use. Release
+ * The folder for files that are set aside. `origin` is the image or the second copy in which they were in use. Release
  * 0.6.0 recorded no `base`.
  */
 export const asideFolder = (volume: string, origin: string, base?: string): string =>

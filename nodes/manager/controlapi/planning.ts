@@ -3,7 +3,7 @@ import { type Answer, type ApiError, apiError } from "../../../core/errors.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
 import { each, type Work } from "../../../core/work.ts"
-import { beginParting, partings } from "../../../scheduler/drains/parting.ts"
+import { beginSpreadMove, spreadMoves } from "../../../scheduler/drains/spread-moves.ts"
 import { type Capacity, capacity, spareCapacityFor } from "../../../scheduler/explain/capacity.ts"
 import { type Explanation, explainTask } from "../../../scheduler/explain/explain.ts"
 import { type Plan, planOf } from "../../../scheduler/plan/plan.ts"
@@ -59,10 +59,10 @@ export interface Rebalanced {
 export function* rebalance(context: ControlContext, moves: number, dryRun: boolean): Work<Answer<Rebalanced>> {
   const { tx, now, random, silences } = context
   if (!Number.isInteger(moves) || moves < 1) return Result.fail(apiError(400, "the number of moves must be at least 1"))
-  const withData = yield* partings(tx, moves)
+  const withData = yield* spreadMoves(tx, moves)
   const found = yield* rebalancing(tx, now, moves - withData.length)
   function* begin(target: Transaction): Work<void> {
-    yield* each(withData, (move) => beginParting(target, random, move))
+    yield* each(withData, (move) => beginSpreadMove(target, random, move))
     yield* each(found, (move) => execute(target, [move]))
   }
   const Moves = [...withData, ...found].map(({ taskId, serviceId, from, to }) => ({

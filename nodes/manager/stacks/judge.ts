@@ -11,7 +11,7 @@ import {
   type SeenService,
   type ServiceCondition,
 } from "../../../scheduler/condition/condition.ts"
-import { probationOf, type SeenTask, type SlotCondition } from "../../../scheduler/condition/slot.ts"
+import { minUptimeOf, type SeenTask, type SlotCondition } from "../../../scheduler/condition/slot.ts"
 import type { HasConfirmed } from "../../../scheduler/confirmations.ts"
 import type { ServiceVerdict } from "../../protocol/release.ts"
 import { describeReason } from "../history/condition-words.ts"
@@ -57,10 +57,10 @@ const missingPath = "bind source path does not exist"
  * For each running task that follows crashes: when it will have run long enough to show that they are over, by the
  * cluster's clock.
  */
-export const probationEnds = ({ slots }: ServiceCondition<SeenTask>): ReadonlyArray<Instant> =>
+export const minUptimeEnds = ({ slots }: ServiceCondition<SeenTask>): ReadonlyArray<Instant> =>
   slots
-    .filter((slot) => slot.state === "running" && probationOf(slot) > 0)
-    .map((slot) => Date.parse(slot.task.Status.Timestamp) + probationOf(slot))
+    .filter((slot) => slot.state === "running" && minUptimeOf(slot) > 0)
+    .map((slot) => Date.parse(slot.task.Status.Timestamp) + minUptimeOf(slot))
 
 /**
  * Whether the nodes confirm that the running replicas have lived until `endOf`, or until now if that is earlier. All
@@ -154,7 +154,7 @@ export class Judge<Task extends JudgedTask> {
 
   /** Whether the service had converged, and has crashed repeatedly since. */
   get hasRelapsed(): boolean {
-    return this.#hasConverged && (this.condition?.slots.some((slot) => probationOf(slot) > 0) ?? false)
+    return this.#hasConverged && (this.condition?.slots.some((slot) => minUptimeOf(slot) > 0) ?? false)
   }
 
   get reason(): string | undefined {
@@ -218,7 +218,7 @@ export class Judge<Task extends JudgedTask> {
   nextChange({ Spec }: SeenService, { now, clusterNow }: Look): Instant | undefined {
     if (this.condition === undefined) return undefined
     const lastChange = this.condition.slots.reduce((last, { task }) => Math.max(last, Date.parse(task.UpdatedAt)), 0)
-    const inCluster = [lastChange + monitorOf(Spec), ...probationEnds(this.condition)]
+    const inCluster = [lastChange + monitorOf(Spec), ...minUptimeEnds(this.condition)]
     const times = [
       this.#since + down_ms_min,
       this.#since + monitorOf(Spec),
@@ -273,8 +273,8 @@ export class Judge<Task extends JudgedTask> {
     if (condition.slots.some((slot) => monitorEnd(slot) > look.now)) return false
 
     return areConfirmed(condition, look, (slot) =>
-      probationOf(slot) > 0
-        ? Math.max(monitorEnd(slot), after(slot.task.Status.Timestamp, probationOf(slot)))
+      minUptimeOf(slot) > 0
+        ? Math.max(monitorEnd(slot), after(slot.task.Status.Timestamp, minUptimeOf(slot)))
         : monitorEnd(slot),
     )
   }

@@ -7,11 +7,11 @@ import type { Transaction } from "../../../core/store/transaction.ts"
 import type { Work } from "../../../core/work.ts"
 import { conditionOf, outlooks, type ServiceCondition } from "../../../scheduler/condition/condition.ts"
 import { isNodeDown } from "../../../scheduler/condition/in-store.ts"
-import { hasEndedByItself, lifeOf, probationOf, regularLife_ms } from "../../../scheduler/condition/slot.ts"
+import { hasEndedByItself, lifeOf, minUptimeOf, regularLife_ms } from "../../../scheduler/condition/slot.ts"
 import { isCurrentTask } from "../../../scheduler/current-task.ts"
 import { isOwnFailure } from "../../../scheduler/tasks.ts"
 import { describeReason } from "../history/condition-words.ts"
-import { areConfirmed, type Look, probationEnds } from "./judge.ts"
+import { areConfirmed, type Look, minUptimeEnds } from "./judge.ts"
 import { lacksNode } from "./lost-nodes.ts"
 import { guardedServices } from "./outcomes.ts"
 import { haveSameTasks, outcomeWith, releasesOf, setOutcome } from "./records.ts"
@@ -44,7 +44,7 @@ export function* reviewLateFailures(tx: Transaction, stack: string, look: Asking
     noteManualRollback(tx, stack, service)
 
     const lasting = isUnderReview ? condition.slots.map(({ task }) => Date.parse(task.CreatedAt) + regularLife_ms) : []
-    for (const end of [...probationEnds(condition), ...lasting]) if (end > tx.wallTime) until = earliest(until, end)
+    for (const end of [...minUptimeEnds(condition), ...lasting]) if (end > tx.wallTime) until = earliest(until, end)
   }
   return until
 }
@@ -67,7 +67,7 @@ function lastingCrashes({ state, slots, reasons }: ServiceCondition<Task>): Read
   for (const slot of slots) {
     const [latest] = slot.failures
     if (!latest || !blamed.has(latest) || !slot.failures.slice(0, 2).every(isOwnFailure)) continue
-    if (state !== "down" && probationOf(slot) === 0) continue
+    if (state !== "down" && minUptimeOf(slot) === 0) continue
     // A task that has lived much longer than those after it ran before the loop began, and so did all earlier ones.
     const before = slot.failures.findIndex((task) => lifeOf(task) > 2 * lifeOf(latest))
     return before < 0 ? slot.failures : slot.failures.slice(0, before)
@@ -136,7 +136,7 @@ function clearLateFailure(
 ): void {
   const { slots } = condition
   const hasRecovered = (): boolean => {
-    const ends = probationEnds(condition)
+    const ends = minUptimeEnds(condition)
     const lasting = slots.map(({ task }) => Date.parse(task.CreatedAt) + regularLife_ms)
     const end = ends.length > 0 ? Math.max(...ends) : Math.min(...lasting)
     return end <= tx.wallTime && areConfirmed(condition, look, () => look.now + (end - tx.wallTime))

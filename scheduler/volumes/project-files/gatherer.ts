@@ -18,13 +18,13 @@ import { requestMove } from "../requests.ts"
 import type { VolumeGroup } from "../targets.ts"
 import { canRunOn } from "../users.ts"
 import { keepsVolumes } from "./mounts.ts"
-import { mergeTarget } from "./strays.ts"
+import { mergeTarget } from "./second-copies.ts"
 
 const retry_ms = seconds(30)
 
 /**
  * Moves a project's volumes to one node, when a release adds a service that mounts volumes with different homes. It
- * also moves each stray copy of a path to the node with that path's data, where it is merged.
+ * also moves each second copy of a path to the node with that path's data, where it is merged.
  */
 export class VolumeGatherer implements ControlLoop {
   readonly name = "gather volumes"
@@ -47,11 +47,11 @@ export class VolumeGatherer implements ControlLoop {
     // Refused moves are tried again only if the cluster has changed since.
     if (this.#tried.size > 0 && turn.changes.length > 0) this.#retryAt ??= now + retry_ms
 
-    for (const stray of tx.find("volumes", "state", "stray")) {
-      const data = mergeTarget(tx, stray)
-      if (data === undefined || data.Home === stray.Home || stray.Origin?.Kind !== "stray") continue
-      const Note = yield* this.#move(turn, stray, data)
-      if (Note !== undefined) changeVolume(tx, stray.ID, { Origin: { ...stray.Origin, Note } })
+    for (const second of tx.find("volumes", "state", "unmerged")) {
+      const data = mergeTarget(tx, second)
+      if (data === undefined || data.Home === second.Home || second.Origin?.Kind !== "stray") continue
+      const Note = yield* this.#move(turn, second, data)
+      if (Note !== undefined) changeVolume(tx, second.ID, { Origin: { ...second.Origin, Note } })
     }
 
     // A new leader scans all tasks, because `HomeWaiter` does not rewrite those whose reason is unchanged.

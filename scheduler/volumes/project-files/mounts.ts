@@ -46,7 +46,7 @@ export const dataOfPath = (reader: Reader, path: string): VolumeRecord | undefin
   reader.get("volumes", path) ??
   reader.find("volumes", "origin", `/${path}`).find(({ Origin }) => Origin?.Kind === "path")
 
-export const straysOfPath = (reader: Reader, path: string): ReadonlyArray<VolumeRecord> =>
+export const secondCopiesOfPath = (reader: Reader, path: string): ReadonlyArray<VolumeRecord> =>
   reader.find("volumes", "origin", `/${path}`).filter(({ Origin }) => Origin?.Kind === "stray")
 
 /** A slot's anonymous volumes, by their targets. */

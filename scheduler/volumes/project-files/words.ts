@@ -4,7 +4,7 @@ import type { Service } from "../../../core/model/service.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import { hostOf } from "../records.ts"
 import { liveUsers } from "../users.ts"
-import { sharedPathsOf, straysOfPath } from "./mounts.ts"
+import { secondCopiesOfPath, sharedPathsOf } from "./mounts.ts"
 import { writeCosts } from "./write-costs.ts"
 
 /** What the user should know about an unnamed volume. Empty if all is in order. */
@@ -48,9 +48,9 @@ export function keptDataOf(reader: Reader, { ID, Spec }: Service): ReadonlyArray
     return [{ What: bond, Level: "info", Details: costs }]
   })
 
-  const strays =
-    records.length > 0 ? sharedPathsOf(Spec.TaskTemplate).flatMap((path) => straysOfPath(reader, path)) : []
-  const warnings = [...records, ...strays].flatMap(({ ID: name, Home, Origin }): ReadonlyArray<Remark> => {
+  const copies =
+    records.length > 0 ? sharedPathsOf(Spec.TaskTemplate).flatMap((path) => secondCopiesOfPath(reader, path)) : []
+  const warnings = [...records, ...copies].flatMap(({ ID: name, Home, Origin }): ReadonlyArray<Remark> => {
     const status = originStatus(Origin)
     return status ? [{ What: `volume ${name} on ${hostOf(reader, Home)}: ${status}`, Level: "warning" }] : []
   })

@@ -45,10 +45,10 @@ function missingOf(scene: Scene, service: Service): ReadonlyArray<string> {
       return slots.flatMap((slot) => emptySlot(scene, service, store.find("tasks", "slot", slot)) ?? [])
     }
     case "global": {
-      const isGuest = Spec.TaskTemplate.ContainerSpec?.Mounts?.some(
+      const mountsProtectedVolume = Spec.TaskTemplate.ContainerSpec?.Mounts?.some(
         ({ Source = "" }) => store.get("volumes", Source)?.Fixed,
       )
-      if (isGuest || isHeldByData(store, service)) return []
+      if (mountsProtectedVolume || isHeldByData(store, service)) return []
       return eligibleNodes(scene, Spec.TaskTemplate).flatMap((node) => {
         const own = tasks.filter(({ NodeID }) => NodeID === node.ID)
         return own.length > 0

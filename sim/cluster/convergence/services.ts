@@ -27,7 +27,7 @@ function perEntry<A>(
 }
 
 /**
- * A service's condition, without the probation of crash loops. Tests set the hosts' clocks, so `verifiedAt` measures
+ * A service's condition, without the minimum uptime that ends a crash loop. Tests set the hosts' clocks, so `verifiedAt` measures
  * that by the world's time instead.
  */
 export const conditionOf = perEntry(
@@ -64,7 +64,7 @@ const excused = new WeakMap<World, ReadonlySet<string>>()
 
 /**
  * Keeps the present tasks from counting as a crash loop. Call it when a long fault ends: clients that kept failing
- * without their database need no probation once it is back.
+ * without their database need no minimum uptime once it is back.
  */
 export function excuseFailures(world: World): void {
   excused.set(world, new Set(Array.from(world.bestStore()?.all("tasks") ?? [], ({ ID }) => ID)))

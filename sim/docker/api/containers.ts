@@ -5,7 +5,7 @@ import { apiError } from "../../../core/errors.ts"
 import { type Entry, partsOf } from "../../../core/files/entry.ts"
 import { containerNameLabel } from "../../../core/model/labels/project-labels.ts"
 import { randomBytes } from "../../../core/platform/crypto.ts"
-import { type Gateway, guestHeader, type StopQuery } from "../../../nodes/api/backend.ts"
+import { anonymousHeader, type Gateway, type StopQuery } from "../../../nodes/api/backend.ts"
 import { withTaskNames } from "../../../nodes/api/docker/name-filter.ts"
 import { startReplica } from "../../../nodes/api/guards/replica-starts.ts"
 import { checkMountedVolumes } from "../../../nodes/api/guards/volume-guards.ts"
@@ -140,13 +140,13 @@ const create = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngin
   const error = engine.createError(asked)
   if (error) return yield* Effect.fail(apiError(statusOfCreateError(error), error))
   if (lacksCommand(body)) return yield* Effect.fail(apiError(400, "no command specified"))
-  const isGuest = call.header(guestHeader) !== undefined
+  const isAnonymous = call.header(anonymousHeader) !== undefined
   // Sockets are allowed, because only their name is used: what is behind them is simulated.
-  if (isGuest && mountsOf(asked).some(({ Type, Source }) => Type === "bind" && !Source?.endsWith(".sock"))) {
+  if (isAnonymous && mountsOf(asked).some(({ Type, Source }) => Type === "bind" && !Source?.endsWith(".sock"))) {
     const text = "folders of this machine are mounted only for the user who runs the cluster"
     return yield* Effect.fail(apiError(403, text))
   }
-  const { files, missing, incomplete } = hostFoldersOf(isGuest ? [] : mountsOf(asked))
+  const { files, missing, incomplete } = hostFoldersOf(isAnonymous ? [] : mountsOf(asked))
   if (gateway.hostFolders && Object.values(files).some((archive) => archive !== ""))
     gateway.hostFolders.areMounted = true
   if (missing !== undefined) {
@@ -163,7 +163,7 @@ const create = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngin
   const whole = { ...asked, labels, ...(owner && { hostname: hostnameOf(owner) }) }
   yield* engine.request({ op: "create", containerId, container: whole, settings, files })
   const warnings = [...copyWarnings(mountsOf(asked)), ...(yield* completeMounts(engine, incomplete))]
-  if (!isGuest) yield* providePackages(engine, containerId)
+  if (!isAnonymous) yield* providePackages(engine, containerId)
   warnings.push(...(yield* closedPortWarnings(gateway, asked)))
   return json({ Id: containerId, Warnings: [...hostConfigWarnings(host), ...warnings] }, 201)
 })

@@ -16,7 +16,7 @@ export const providePackages = Effect.fnUntraced(function* (engine: LocalEngine,
   const directory = Dir || made.Defaults?.WorkingDir || "/"
   const extract = (path: string, archive: string) => {
     // Packages may be private, so they are guarded like mounted folders.
-    if (archive === "" || hostFolders.hasGuests) return Effect.void
+    if (archive === "" || hostFolders.hasAnonymousClients) return Effect.void
     hostFolders.areMounted = true
     return engine.request({ op: "extract", containerId, path, archive })
   }

@@ -31,7 +31,7 @@ const listed = (name: string, labels = {}) => ({
 })
 const own = listed("own", { "com.docker.swarm.node.id": "node1", "com.docker.swarm.service.name": "web" })
 const nobody = { own, others: [] }
-const rival = { own, others: [listed("old-db")] }
+const conflict = { own, others: [listed("old-db")] }
 
 it("a task meets its preconditions one after the other, and checks for other writers before each copy, step and start", () => {
   const old = taskWith({ container: { Mounts: [volume()] } }).ended()
@@ -85,7 +85,7 @@ it("a step of pre_start that fails keeps the container from starting", () => {
 describe("a database beside another server", () => {
   function waiting(more = {}) {
     const task = taskWith({ ...database, ...more }).runs()
-    task.node.answer(rival)
+    task.node.answer(conflict)
     task.ops()
     task.ops(1_000)
     return task
@@ -110,7 +110,7 @@ describe("a database beside another server", () => {
     task.node.isMarked = false
     task.ops(1_000)
     task.node.isMarked = true
-    expect([task.ops(2_000), task.node.answer(rival), task.ops(2_000)]).toEqual([[], "writers", []])
+    expect([task.ops(2_000), task.node.answer(conflict), task.ops(2_000)]).toEqual([[], "writers", []])
   })
 
   it("waits for a task that has started since its listing", () => {
@@ -182,14 +182,14 @@ describe("what has changed while something else held a database", () => {
 
   it("is noticed: another database has started on its folder", () => {
     const { task, opsWith } = databaseInPlace()
-    expect([opsWith(absent, nobody), opsWith(filled, rival)]).toEqual([["create"], []])
+    expect([opsWith(absent, nobody), opsWith(filled, conflict)]).toEqual([["create"], []])
     expect(task.status.Err).toContain("docker stop old-db")
     expect(opsWith(filled, nobody)).toEqual(["start"])
   })
 
   it("is noticed: its checkout has gone away", () => {
     const { task, opsWith } = databaseInPlace()
-    expect([opsWith(filled, rival), opsWith(absent, nobody)]).toEqual([["create"], []])
+    expect([opsWith(filled, conflict), opsWith(absent, nobody)]).toEqual([["create"], []])
     expect(task.status.Err).toContain("its checkout /srv/shop")
   })
 })

@@ -134,42 +134,42 @@ describe("beside another service", () => {
   })
 
   const withVariable = (spec: ServiceSpec): ServiceSpec => withTask(spec, { ContainerSpec: { Env: ["ROLE=other"] } })
-  const twin = withVolume("twin", undefined)
-  const job: ServiceSpec = { ...twin, Mode: { ReplicatedJob: { MaxConcurrent: 1, TotalCompletions: 1 } } }
+  const second = withVolume("second", undefined)
+  const job: ServiceSpec = { ...second, Mode: { ReplicatedJob: { MaxConcurrent: 1, TotalCompletions: 1 } } }
 
   it.each([
-    ["a service made by hand", twin],
-    ["a later service with another variable", withVariable(twin)],
-    ["a global service", { ...twin, Mode: { Global: {} } }],
+    ["a service made by hand", second],
+    ["a later service with another variable", withVariable(second)],
+    ["a global service", { ...second, Mode: { Global: {} } }],
     ["a job, as of `compose run db`", job],
   ])("the same program waits as %s", (_, spec) => {
     const { cluster, seen } = database("follow")
     cluster.run("1m")
     cluster.createService(spec)
-    expect([seen("twin"), seen()]).toEqual([[], ["worker1: first"]])
-    expect(errorsOf(cluster, "twin")).toContain("remove the service db")
+    expect([seen("second"), seen()]).toEqual([[], ["worker1: first"]])
+    expect(errorsOf(cluster, "second")).toContain("remove the service db")
   })
 
   it.each([
-    ["a service of the same deploy with another variable", "0s", withVariable(twin)],
+    ["a service of the same deploy with another variable", "0s", withVariable(second)],
     ["a job with another variable", "1m", withVariable(job)],
-    ["a service with another command", "1m", withTask(twin, { ContainerSpec: { Command: ["sleep", "999"] } })],
+    ["a service with another command", "1m", withTask(second, { ContainerSpec: { Command: ["sleep", "999"] } })],
   ] as const)("the same image starts as %s", (_, delay, spec) => {
     const { cluster, seen } = database("follow")
     cluster.run(delay)
     cluster.createService(spec)
     expect(seen()).toEqual(["worker1: first"])
-    expect(cluster.tasks("twin").map(({ Status }) => Status.State)).toEqual(["running"])
+    expect(cluster.tasks("second").map(({ Status }) => Status.State)).toEqual(["running"])
   })
 
   it("services that ran together before the volume was protected go on sharing it", () => {
     const { cluster, seen } = database(undefined)
-    cluster.createService(labelled(twin, { "com.docker.stack.namespace": "tools" }))
-    seen("twin")
+    cluster.createService(labelled(second, { "com.docker.stack.namespace": "tools" }))
+    seen("second")
     cluster.updateService("db", (spec) => labelled(spec, { "drydock.volume": "stay" }))
     cluster.run("5s")
     restart(cluster)
-    expect([seen(), seen("twin")]).toEqual([["worker1: first"], ["worker1: first"]])
+    expect([seen(), seen("second")]).toEqual([["worker1: first"], ["worker1: first"]])
   })
 
   it("a renamed service is recognized although a shipped image has another name", () => {

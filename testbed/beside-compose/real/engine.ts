@@ -73,20 +73,20 @@ export async function probe(
   const facts = parseFacts(output.replaceAll("\r\n", "\n"))
   if (facts === undefined) throw new Error(`the probe of ${project.name} ${name} was cut short: ${output.slice(-200)}`)
 
-  const startsGuest = project.hasGuest && name === "app.1" && (step === "first deploy" || step === "drain")
-  return startsGuest ? [...(await runGuest(socketPath, project, container)), ...facts] : facts
+  const startsStandalone = project.hasStandalone && name === "app.1" && (step === "first deploy" || step === "drain")
+  return startsStandalone ? [...(await runStandalone(socketPath, project, container)), ...facts] : facts
 }
 
 const imageOf = Schema.decodeUnknownSync(Schema.Struct({ Image: Schema.String }))
 const exitOf = Schema.decodeUnknownSync(Schema.Struct({ StatusCode: Schema.Number }))
 
 /** Starts a container on the project's network, as JupyterHub does. It sends a request to the app. */
-async function runGuest(socketPath: string, { name }: Project, app: string): Promise<ReadonlyArray<Fact>> {
+async function runStandalone(socketPath: string, { name }: Project, app: string): Promise<ReadonlyArray<Fact>> {
   const outcome = (value: string): ReadonlyArray<Fact> => [
     { verb: "starts", subject: "a container on its network", value },
   ]
   const { Image } = imageOf(await request(socketPath, `/containers/${app}/json`))
-  // An image that compose has built carries the project's label, and the guest is not to count as its replica.
+  // An image that compose has built carries the project's label, and the standalone container is not to count as its replica.
   const Labels = { "com.docker.compose.project": "" }
   // Another replica of the app may not listen yet.
   const script = `for try in 1 2 3 4 5; do ${requestTo("app")} && exit; sleep 2; done; exit 1`

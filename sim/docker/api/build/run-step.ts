@@ -120,7 +120,7 @@ export const runCommand = (
         const archive = yield* offerFor(command, engine.files(made), bytesOf(directory))
         // Packages may be private, so they are guarded like mounted folders.
         const { hostFolders } = engine
-        if (archive !== "" && hostFolders && !hostFolders.hasGuests) {
+        if (archive !== "" && hostFolders && !hostFolders.hasAnonymousClients) {
           hostFolders.areMounted = true
           yield* engine.request({ op: "extract", containerId, path: offerFolder, archive })
         }

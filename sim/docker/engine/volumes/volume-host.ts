@@ -14,8 +14,8 @@ import type { MovePeer } from "../../../../core/model/data/volume-orders.ts"
 import { createHash } from "../../../../core/platform/crypto.ts"
 import { complete } from "../../../../core/work.ts"
 import { manifestFile } from "../../../../nodes/engine/project-files/manifest.ts"
+import { mergeSecondCopy } from "../../../../nodes/engine/project-files/second-copies.ts"
 import { packAside, unpackAside } from "../../../../nodes/engine/project-files/set-aside.ts"
-import { mergeStray } from "../../../../nodes/engine/project-files/strays.ts"
 import {
   type FolderJob,
   type Inspected,
@@ -177,7 +177,7 @@ export class SimulatedVolumes {
       }
       case "merge": {
         const { name, id, into } = command
-        emit({ type: "merged", name, id, note: complete(mergeStray(engine.volumeFolder, name, into)) })
+        emit({ type: "merged", name, id, note: complete(mergeSecondCopy(engine.volumeFolder, name, into)) })
         this.#options.onWritten?.()
         return undefined
       }

@@ -52,7 +52,7 @@ export interface SqlLogin {
 const catalogPath = ({ env }: SqlHost, dialect: Dialect): string =>
   `${dialect === "mysql" ? "/var/lib/mysql" : env.get("PGDATA") || "/var/lib/postgresql/data"}/catalog.json`
 
-/** A variable of the image's entrypoint, or the content of the file that its twin names. */
+/** A variable of the image's entrypoint, or the content of the file that its `_FILE` variant names. */
 function settingOf({ env, files }: SqlHost, dialect: Dialect, name: string): string | undefined {
   const names = (dialect === "mysql" ? ["MARIADB", "MYSQL"] : ["POSTGRES"]).map((prefix) => `${prefix}_${name}`)
   const values = names.map((one) => {

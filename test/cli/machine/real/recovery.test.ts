@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest"
-import { adviseOn, checkNoRival, describeOccupied } from "../../../../cli/machine/real/recovery.ts"
+import { adviseOn, checkNoSecondCluster, describeOccupied } from "../../../../cli/machine/real/recovery.ts"
 import type { SavedServer } from "../../../../client/servers/metadata.ts"
 import type { Answer } from "../../../../client/servers/survey.ts"
 
@@ -49,6 +49,6 @@ describe("a repeated restore", () => {
 it("of two restores at once, the second fails and says how to stop its cluster, also under a lost node's name", () => {
   const own = { name: "a", ssh: "ssh://second.invalid" }
   for (const first of [saved("new"), { ...saved("a"), ssh: "ssh://first.invalid" }])
-    expect(() => checkNoRival(own, cluster, [first])).toThrow(/-H ssh:..second.invalid\S* swarm leave --force/)
-  expect(() => checkNoRival(own, cluster, cluster.servers.slice(1))).not.toThrow()
+    expect(() => checkNoSecondCluster(own, cluster, [first])).toThrow(/-H ssh:..second.invalid\S* swarm leave --force/)
+  expect(() => checkNoSecondCluster(own, cluster, cluster.servers.slice(1))).not.toThrow()
 })

@@ -1,7 +1,12 @@
 import { describe, expect, it } from "vitest"
 import type { ContainerSpec } from "../../../../core/model/container-spec.ts"
 import { checksOverTcp, isDataFolder } from "../../../../core/model/data/databases.ts"
-import { areRivalServers, placeOfVolume, runsScript, serverOfService } from "../../../../core/model/data/servers.ts"
+import {
+  areConflictingServers,
+  placeOfVolume,
+  runsScript,
+  serverOfService,
+} from "../../../../core/model/data/servers.ts"
 import { usesOf } from "../../../../core/model/mounts.ts"
 import type { ServiceSpec } from "../../../../core/model/service.ts"
 
@@ -86,7 +91,7 @@ it.each<[string, boolean, ContainerSpec]>([
   ["a directory beside it", false, at(data, "/srv/db2")],
 ])("an unknown directory and %s may be the same: %s", (_, expected, other) => {
   const [a, b] = [at(home), other].map((container) => serverOfService(service(container)) ?? expect.unreachable())
-  expect(a && b && [areRivalServers(a, b), areRivalServers(b, a)]).toEqual([expected, expected])
+  expect(a && b && [areConflictingServers(a, b), areConflictingServers(b, a)]).toEqual([expected, expected])
 })
 
 it("the official MariaDB keeps no data in /config", () => {
@@ -106,16 +111,16 @@ describe("two services on one folder", () => {
   const open = { Command: ["/start.sh"] }
   const built = { Image: "example/db" }
   it.each([
-    ["are rivals as two servers", true, service(), service()],
-    ["are rivals with an open command in two projects", true, service(), service(open, "other")],
-    ["are rivals as one unknown image with its own command", true, service(built), service(built)],
-    ["are no rivals with an open command in one project", false, service(), service(open)],
-    ["are no rivals in two directories", false, service(), service({ Env: [`PGDATA=${data}/second`] })],
-    ["are no rivals with the label", false, service(), service({ Labels: { "drydock.share": "true" } })],
-    ["are no rivals with different files", false, service(), service({ Image: "redis", ...at("/data") })],
+    ["conflict as two servers", true, service(), service()],
+    ["conflict with an open command in two projects", true, service(), service(open, "other")],
+    ["conflict as one unknown image with its own command", true, service(built), service(built)],
+    ["do not conflict with an open command in one project", false, service(), service(open)],
+    ["do not conflict in two directories", false, service(), service({ Env: [`PGDATA=${data}/second`] })],
+    ["do not conflict with the label", false, service(), service({ Labels: { "drydock.share": "true" } })],
+    ["do not conflict with different files", false, service(), service({ Image: "redis", ...at("/data") })],
   ])("%s", (_, expected, first, second) => {
     const [a, b] = [first, second].map((spec) => serverOfService(spec) ?? expect.unreachable())
-    expect(a && b && [areRivalServers(a, b), areRivalServers(b, a)]).toEqual([expected, expected])
+    expect(a && b && [areConflictingServers(a, b), areConflictingServers(b, a)]).toEqual([expected, expected])
   })
 })
 

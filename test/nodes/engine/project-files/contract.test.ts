@@ -11,8 +11,8 @@ import { commitRenewal, enterCopy } from "../../../../nodes/engine/project-files
 import { digestOf, manifestFile, readManifest } from "../../../../nodes/engine/project-files/manifest.ts"
 import { applyRelease } from "../../../../nodes/engine/project-files/merge.ts"
 import { retime } from "../../../../nodes/engine/project-files/retime.ts"
+import { mergeSecondCopy } from "../../../../nodes/engine/project-files/second-copies.ts"
 import { packAside, unpackAside } from "../../../../nodes/engine/project-files/set-aside.ts"
-import { mergeStray } from "../../../../nodes/engine/project-files/strays.ts"
 import { dataOf, entriesOf, parentOf, type VolumeFiles } from "../../../../nodes/engine/project-files/volume-files.ts"
 import { checkCopy } from "../../../../nodes/engine/project-files/writes.ts"
 import { SimulatedFiles } from "../../../../sim/docker/engine/volumes/volume-files.ts"
@@ -124,15 +124,15 @@ describe.each(Object.entries(hosts))("a copy of a path on a %s disk", (_, open) 
   it("keeps what was written to either of two copies when they are merged", () => {
     const property = fc.property(shipped, written("app 1"), written("app 2"), fc.nat(12), (files, a, b, steps) => {
       const host = open()
-      for (const volume of ["copy", "stray"]) host.release(volume, "v1", files)
+      for (const volume of ["copy", "second"]) host.release(volume, "v1", files)
       host.write("copy", a)
-      host.write("stray", b)
+      host.write("second", b)
       const own = (volume: string) => Object.entries(host.tree(volume)).filter(([, text]) => text.startsWith("app"))
-      const [first, second] = [own("copy"), own("stray")]
+      const [first, second] = [own("copy"), own("second")]
 
-      const attempt = mergeStray(host.files, "stray", "copy")
+      const attempt = mergeSecondCopy(host.files, "second", "copy")
       for (let i = 0; i < steps; i++) attempt.next()
-      complete(mergeStray(host.files, "stray", "copy"))
+      complete(mergeSecondCopy(host.files, "second", "copy"))
       expect(host.tree("copy")).toMatchObject(Object.fromEntries(first.length > 0 ? first : second))
       expect([...host.texts("copy/_data"), ...host.texts("copy/set-aside")]).toEqual(
         expect.arrayContaining(second.map(([, text]) => text)),
@@ -235,10 +235,10 @@ describe.each(Object.entries(hosts))("a copy of a path on a %s disk", (_, open) 
 
   it("dates a release's files after a cache that comes from a copy of the release before", () => {
     const host = open()
-    host.release("stray", "v1", { page: "1" })
+    host.release("second", "v1", { page: "1" })
     host.release("copy", "v2", { page: "2" })
-    host.write("stray", { cache: "1" })
-    complete(mergeStray(host.files, "stray", "copy"))
+    host.write("second", { cache: "1" })
+    complete(mergeSecondCopy(host.files, "second", "copy"))
     const [page, cache] = ["page", "cache"].map((name) => host.files.stat(dataOf("copy", name))?.time ?? 0)
     expect(page).toBeGreaterThan(cache ?? 0)
   })

@@ -51,7 +51,7 @@ it("a last pass that leaves out the latest writes is found", () => {
     if (error !== "the copy differs from the source") return real.failAttempt(writer, record, move, error)
     real.commitMove(
       writer.tx,
-      { volumes: records.movingTogether(writer.tx, record), users: [], guests: [] },
+      { volumes: records.movingTogether(writer.tx, record), users: [], nonOwners: [] },
       move.To ?? "",
     )
   })

@@ -7,16 +7,16 @@ import type { DockerClient } from "./client.ts"
 import { EngineError } from "./error.ts"
 
 /**
- * The label on fillers and on the volumes that hold a task's private copy of files. Its value is the node's ID, because
+ * The label on helper containers and on the volumes that hold a task's private copy of files. Its value is the node's ID, because
  * nodes can share an engine.
  */
 export const ownerLabel = "drydock.files-of"
 
 /**
  * Fills volumes from images. An engine copies an image's folder into an empty volume when it creates a container, so
- * each volume gets a "filler": a container that is never started. It also protects its volume from a prune.
+ * each volume gets a helper container, which is never started. It also protects its volume from a prune.
  */
-export class Fillers {
+export class VolumePopulator {
   readonly #docker: DockerClient
   readonly #nodeId: string
   readonly #held: Array<string> = []
@@ -55,7 +55,7 @@ export class Fillers {
     return Effect.as(mount.Source ? fillIfMissing : fill, named)
   }
 
-  /** Removes the fillers. It fails if one is gone, because its volume may have been pruned too. */
+  /** Removes the helper containers. It fails if one is gone, because its volume may have been pruned too. */
   get release(): Effect.Effect<void, EngineError> {
     return Effect.suspend(() => Effect.forEach(this.#held.splice(0), (id) => this.#delete(`/containers/${id}`))).pipe(
       Effect.asVoid,
@@ -66,7 +66,7 @@ export class Fillers {
     )
   }
 
-  /** Removes all fillers, and the copies whose containers are gone. Returns whether copies are left. */
+  /** Removes all helper containers, and the copies whose containers are gone. Returns whether copies are left. */
   get removeUnused(): Effect.Effect<boolean, EngineError> {
     const label = [`${ownerLabel}=${this.#nodeId}`]
     return Effect.gen({ self: this }, function* () {

@@ -1,4 +1,4 @@
-// Merges stray copies of a project path into its data. Containers may write to a second copy of a path before they are
+// Merges second copies of a project path into its data. Containers may write to a second copy of a path before they are
 // moved to the first.
 
 import type { VolumeOrder, VolumeReport } from "../../../core/model/data/volume-orders.ts"
@@ -10,23 +10,23 @@ import { slotKey } from "../../../core/store/tables.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
 import { isDesiredRunning, mayBeAlive } from "../../tasks.ts"
 import { changeVolume, hostOf } from "../records.ts"
-import { dataOfPath, mountsVolume, sharedPathsOf, straysOfPath } from "./mounts.ts"
+import { dataOfPath, mountsVolume, secondCopiesOfPath, sharedPathsOf } from "./mounts.ts"
 
 export const mergeId = "merge"
 
 const writersOf = (reader: Reader, { ID, Home = "" }: VolumeRecord): ReadonlyArray<Task> =>
   reader.find("tasks", "node", Home).filter((task) => mountsVolume(task, ID) && mayBeAlive(task))
 
-/** The data into which a stray copy can be merged, once nothing writes to that copy and neither is being moved. */
-export function mergeTarget(reader: Reader, stray: VolumeRecord): VolumeRecord | undefined {
-  const data = stray.Origin?.Kind === "stray" ? dataOfPath(reader, stray.Origin.Path) : undefined
-  if (data === undefined || volumeState(data) !== "settled" || volumeState(stray) !== "settled") return undefined
-  return writersOf(reader, stray).length === 0 ? data : undefined
+/** The data into which a second copy can be merged, once nothing writes to that copy and neither is being moved. */
+export function mergeTarget(reader: Reader, second: VolumeRecord): VolumeRecord | undefined {
+  const data = second.Origin?.Kind === "stray" ? dataOfPath(reader, second.Origin.Path) : undefined
+  if (data === undefined || volumeState(data) !== "settled" || volumeState(second) !== "settled") return undefined
+  return writersOf(reader, second).length === 0 ? data : undefined
 }
 
-export function mergeOrder(reader: Reader, stray: VolumeRecord, nodeId: string): VolumeOrder | undefined {
-  const data = stray.Home === nodeId ? mergeTarget(reader, stray) : undefined
-  return data?.Home === nodeId ? { type: "merge", name: stray.ID, id: mergeId, into: data.ID } : undefined
+export function mergeOrder(reader: Reader, second: VolumeRecord, nodeId: string): VolumeOrder | undefined {
+  const data = second.Home === nodeId ? mergeTarget(reader, second) : undefined
+  return data?.Home === nodeId ? { type: "merge", name: second.ID, id: mergeId, into: data.ID } : undefined
 }
 
 export function applyMerge(tx: Transaction, { ID, Origin }: VolumeRecord, { state, error }: VolumeReport): void {
@@ -39,15 +39,16 @@ export function applyMerge(tx: Transaction, { ID, Origin }: VolumeRecord, { stat
 }
 
 /**
- * Why a task waits for a stray copy, if it does. It waits for files that are about to be merged into its path, but not
+ * Why a task waits for a second copy, if it does. It waits for files that are about to be merged into its path, but not
  * for those that cannot be merged now.
  */
-export function reasonOfStrays(reader: Reader, task: Task): string | undefined {
+export function reasonOfSecondCopies(reader: Reader, task: Task): string | undefined {
   for (const path of sharedPathsOf(specOf(reader, task))) {
     const data = dataOfPath(reader, path)
     if (!data?.Fixed) continue
-    const stray = straysOfPath(reader, path).find((copy) => isComing(reader, copy))
-    if (stray) return `waiting for the files that were written to volume ${stray.ID} on ${hostOf(reader, stray.Home)}`
+    const second = secondCopiesOfPath(reader, path).find((copy) => isComing(reader, copy))
+    if (second)
+      return `waiting for the files that were written to volume ${second.ID} on ${hostOf(reader, second.Home)}`
 
     // The task waits for its predecessor to stop, since only the last report shows whether that has written to another
     // copy.
@@ -63,9 +64,9 @@ export function reasonOfStrays(reader: Reader, task: Task): string | undefined {
   return undefined
 }
 
-function isComing(reader: Reader, stray: VolumeRecord): boolean {
-  const { Home = "", Move, LastMove, Origin } = stray
+function isComing(reader: Reader, second: VolumeRecord): boolean {
+  const { Home = "", Move, LastMove, Origin } = second
   const hasFailed = Origin?.Kind !== "stray" || Origin.Note || Move?.Failures || LastMove?.Result === "failed"
   if (hasFailed || reader.get("nodes", Home)?.Status.State !== "ready") return false
-  return ["settled", "moving"].includes(volumeState(stray)) && !writersOf(reader, stray).some(isDesiredRunning)
+  return ["settled", "moving"].includes(volumeState(second)) && !writersOf(reader, second).some(isDesiredRunning)
 }

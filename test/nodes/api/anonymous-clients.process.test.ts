@@ -9,8 +9,8 @@ import { promisify } from "node:util"
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest"
 import { file } from "../../../core/files/entry.ts"
 import { pack, unpack } from "../../../core/tar/tar.ts"
-import { guestHeader } from "../../../nodes/api/backend.ts"
-import { guestError } from "../../../nodes/api/guards/host-folders-guard.ts"
+import { anonymousHeader } from "../../../nodes/api/backend.ts"
+import { anonymousClientError } from "../../../nodes/api/guards/host-folders-guard.ts"
 import { isOwnClient, ownerByLsof } from "../../../nodes/api/guards/own-client.ts"
 import { readHostFolder } from "../../../sim/docker/api/host-folders.ts"
 import { hang_ms } from "../../support/eventually.ts"
@@ -29,7 +29,7 @@ describe("a simulated cluster", () => {
   let served: ServedSimulation
   let host = ""
   beforeEach(async () => {
-    served = await serveSimulation("guests")
+    served = await serveSimulation("anonymous")
     host = served.hosts.get("manager1") ?? ""
     return () => served.close()
   })
@@ -84,11 +84,11 @@ describe("a simulated cluster", () => {
     expect(await text(socket)).toContain(" 200 ")
   })
 
-  it("mounts no folder for a guest", async () => {
+  it("mounts no folder for an anonymous client", async () => {
     await ask("POST", "/images/create?fromImage=busybox&tag=latest")
     const mounts = { Image: "busybox", HostConfig: { Mounts: [{ Type: "bind", Source: folder, Target: "/x" }] } }
     for (const body of [withBind(folder), withBind("/nowhere"), mounts]) {
-      const headers = { "Content-Type": "application/json", [guestHeader]: "1" }
+      const headers = { "Content-Type": "application/json", [anonymousHeader]: "1" }
       const url = `${host.replace("tcp:", "http:")}/containers/create`
       expect((await fetch(url, { method: "POST", headers, body: JSON.stringify(body) })).status).toBe(403)
     }
@@ -146,13 +146,13 @@ describe("a simulated cluster", () => {
   )
 })
 
-it("a remote client is a guest, and is refused once a folder is mounted", () => {
+it("a remote client is anonymous, and is refused once a folder is mounted", () => {
   const request = Object.assign(new IncomingMessage(new Socket()), { method: "POST" })
   Object.defineProperty(request.socket, "remoteAddress", { value: "192.0.2.1" })
   const folders = { areMounted: false }
-  expect(guestError(request, folders)).toBeUndefined()
-  expect([request.headers[guestHeader], folders]).toEqual(["1", { areMounted: false, hasGuests: true }])
-  expect(guestError(request, { areMounted: true })?.status).toBe(403)
+  expect(anonymousClientError(request, folders)).toBeUndefined()
+  expect([request.headers[anonymousHeader], folders]).toEqual(["1", { areMounted: false, hasAnonymousClients: true }])
+  expect(anonymousClientError(request, { areMounted: true })?.status).toBe(403)
 })
 
 describe("the user at the other end of a connection", () => {

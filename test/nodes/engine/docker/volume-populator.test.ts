@@ -2,7 +2,7 @@ import * as Effect from "effect/Effect"
 import { expect, it, vi } from "vitest"
 import { DockerClient } from "../../../../nodes/engine/docker/client.ts"
 import { EngineError } from "../../../../nodes/engine/docker/error.ts"
-import { Fillers } from "../../../../nodes/engine/docker/fillers.ts"
+import { VolumePopulator } from "../../../../nodes/engine/docker/volume-populator.ts"
 
 it.each([404, 409])("a sweep goes on if the log probe is removing its own container (status %i)", (status) => {
   const docker = new DockerClient({ socketPath: "unused" })
@@ -12,6 +12,6 @@ it.each([404, 409])("a sweep goes on if the log probe is removing its own contai
     return Effect.succeed({ Volumes: [{ Name: "copy" }] })
   })
 
-  Effect.runSync(new Fillers(docker, "node").removeUnused)
+  Effect.runSync(new VolumePopulator(docker, "node").removeUnused)
   expect(call).toHaveBeenCalledWith({ method: "DELETE", path: "/volumes/copy" })
 })

@@ -9,25 +9,25 @@ import { dataOf, entriesOf, parentOf, type VolumeFiles } from "./volume-files.ts
 const file_bytes_max = 64 * 2 ** 20
 
 /**
- * Moves what containers wrote to the copy `stray` into `volume`. If both have changed a file, the stray's version is
+ * Moves what containers wrote to the second copy `source` into `volume`. If both have changed a file, the second copy's version is
  * set aside. It can be repeated. Returns a note about such files.
  */
-export function* mergeStray(files: VolumeFiles, stray: string, volume: string): Work<string | undefined> {
-  for (const name of [stray, volume]) if (!files.stat(dataOf(name))) throw new Error(`volume ${name} does not exist`)
-  const own = readManifest(files, stray)
+export function* mergeSecondCopy(files: VolumeFiles, source: string, volume: string): Work<string | undefined> {
+  for (const name of [source, volume]) if (!files.stat(dataOf(name))) throw new Error(`volume ${name} does not exist`)
+  const own = readManifest(files, source)
   if (own.isMerged) return undefined
   const target = new Target(files, volume)
   const hasSameBase = (name: string): boolean => isSameContent(own.entries.get(name), target.manifest.entries.get(name))
 
   for (const [name, { type }] of [...own.entries].reverse()) {
-    if (files.stat(dataOf(stray, name))?.type !== type && hasSameBase(name)) target.removeShipped(name)
+    if (files.stat(dataOf(source, name))?.type !== type && hasSameBase(name)) target.removeShipped(name)
     yield
   }
 
-  for (const [name, facts] of entriesOf(files, stray)) {
+  for (const [name, facts] of entriesOf(files, source)) {
     yield
-    const [from, to] = [dataOf(stray, name), dataOf(volume, name)]
-    if (facts.type === "special" || !isWritten(files, stray, own, name)) continue
+    const [from, to] = [dataOf(source, name), dataOf(volume, name)]
+    if (facts.type === "special" || !isWritten(files, source, own, name)) continue
     if (hasContent(files, from, own.entries.get(name))) continue
 
     const present = files.stat(to)
@@ -37,10 +37,10 @@ export function* mergeStray(files: VolumeFiles, stray: string, volume: string): 
       ? present.type === facts.type && hasSameBase(name) && target.isAsShipped(name)
       : files.stat(parentOf(to))?.type === "folder"
     if (isFree) yield* target.take(name, from, facts)
-    else yield* target.setAside(name, asideFolder(volume, stray), { volume: stray })
+    else yield* target.setAside(name, asideFolder(volume, source), { volume: source })
   }
 
-  // Files that the stray had in another version get a new time. A cache from the stray may be newer than they are,
+  // Files that the second copy had in another version get a new time. A cache from the second copy may be newer than they are,
   // although it was made from their predecessors.
   const time = secondAfter(files.now()) * 1_000
   for (const name of target.manifest.entries.keys()) {
@@ -48,6 +48,6 @@ export function* mergeStray(files: VolumeFiles, stray: string, volume: string): 
     if (facts) files.setAttributes(dataOf(volume, name), { ...facts, time })
     yield
   }
-  changeManifest(files, stray, { isMerged: true })
+  changeManifest(files, source, { isMerged: true })
   return target.note
 }

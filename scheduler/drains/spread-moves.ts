@@ -24,7 +24,7 @@ import { Targets, type VolumeGroup, volumeGroupOf } from "../volumes/targets.ts"
 import { serves } from "./majority.ts"
 
 /** A move of a replica together with its volumes. */
-export interface Parting extends Move {
+export interface SpreadMove extends Move {
   readonly volumes: ReadonlyArray<string>
 }
 
@@ -32,20 +32,20 @@ export interface Parting extends Move {
  * The moves that take replicas with their own volumes to nodes with at least two replicas fewer. A service is left alone
  * unless all its replicas serve, and none is being updated or moved.
  */
-export function* partings(reader: Reader, most: number, mostOfService = most): Work<ReadonlyArray<Parting>> {
-  const found: Array<Parting> = []
+export function* spreadMoves(reader: Reader, most: number, mostOfService = most): Work<ReadonlyArray<SpreadMove>> {
+  const found: Array<SpreadMove> = []
   if (reader.count("volumes") === 0 || !policyOf(reader).knowsVolumes) return found
   const targets = new Targets(reader)
   for (const service of reader.all("services")) {
     if (found.length >= most) break
-    if (mayBeParted(reader, service))
-      found.push(...(yield* partingsOf(reader, targets, service, Math.min(mostOfService, most - found.length))))
+    if (mayBeSpread(reader, service))
+      found.push(...(yield* spreadMovesOf(reader, targets, service, Math.min(mostOfService, most - found.length))))
     yield
   }
   return found
 }
 
-function mayBeParted(reader: Reader, service: Service): boolean {
+function mayBeSpread(reader: Reader, service: Service): boolean {
   const { Spec } = service
   if (modeOf(Spec) !== "replicated" || replicasOf(Spec) < 2 || isUnderWay(service) || isPaused(service)) return false
   const volumes = reader.find("volumes", "service", Spec.Name)
@@ -54,7 +54,12 @@ function mayBeParted(reader: Reader, service: Service): boolean {
   return writtenFolders(Spec.TaskTemplate).length === 0 && new TieGraph(reader).tiesOf(service).length === 0
 }
 
-function* partingsOf(reader: Reader, targets: Targets, service: Service, most: number): Work<ReadonlyArray<Parting>> {
+function* spreadMovesOf(
+  reader: Reader,
+  targets: Targets,
+  service: Service,
+  most: number,
+): Work<ReadonlyArray<SpreadMove>> {
   const serving: Array<Task> = []
   yield* scan(reader.find("tasks", "service", service.ID), (task) => serves(reader, task) && serving.push(task))
   if (serving.length !== replicasOf(service.Spec)) return []
@@ -63,7 +68,7 @@ function* partingsOf(reader: Reader, targets: Targets, service: Service, most: n
   const countOn = (nodeId: string | undefined): number => counts.get(nodeId) ?? 0
   for (const { NodeID } of serving) counts.set(NodeID, countOn(NodeID) + 1)
 
-  const found: Array<Parting> = []
+  const found: Array<SpreadMove> = []
   for (const task of serving.sort((a, b) => countOn(b.NodeID) - countOn(a.NodeID) || (b.Slot ?? 0) - (a.Slot ?? 0))) {
     yield
     const { NodeID: from = "" } = task
@@ -103,7 +108,7 @@ function ownGroupOf(reader: Reader, { Spec }: Service, task: Task): VolumeGroup 
 }
 
 /** Begins to copy the volumes. The replica then stops as in a drain, so that a majority keeps serving. */
-export function beginParting(tx: Transaction, random: Random, { volumes, from: From, to: To }: Parting): void {
+export function beginSpreadMove(tx: Transaction, random: Random, { volumes, from: From, to: To }: SpreadMove): void {
   const records = volumes.flatMap((name) => tx.get("volumes", name) ?? [])
   const intent = {
     From,
