@@ -81,14 +81,18 @@ async function playStack(
   return [started, ...others]
 }
 
-const caveats = Object.values<Difference>(differences).flatMap(({ caveat }) => caveat ?? [])
+/** The differences from Swarm that are not simulated, and that concern one of these services. */
+const caveatsOf = (profiles: ReadonlyArray<ServiceProfile>): ReadonlyArray<string> =>
+  Object.values<Difference>(differences).flatMap(({ caveat }) =>
+    caveat && profiles.some(({ spec }) => caveat.concerns(spec)) ? caveat.words : [],
+  )
 
 /** What the simulation does not model, by target. */
-const notModelled = {
-  swarm: [`Swarm's behaviour where Drydock's is simulated (${caveats.join(", ")})`],
+const notModelled = (profiles: ReadonlyArray<ServiceProfile>) => ({
+  swarm: [`Swarm's behaviour where Drydock's is simulated (${caveatsOf(profiles).join(", ")})`],
   drydock: ["Drydock's connection draining (tasks get a fixed 2 s, as on Docker Swarm)"],
   compose: ["bad releases (docker compose never rolls back)"],
-}
+})
 
 function unexamined(
   profiles: ReadonlyArray<ServiceProfile>,
@@ -133,6 +137,6 @@ function unexamined(
     "load",
     "backups",
     ...(isClusterGuessed ? ["your own nodes (--like)"] : []),
-    ...notModelled[as],
+    ...notModelled(profiles)[as],
   ]
 }

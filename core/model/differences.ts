@@ -1,6 +1,8 @@
 // Each deliberate difference from Docker's swarm that a stack's owner can notice. Code asks a `Policy` for the side to
 // take. The tables in docs/reference/compatibility.md, and what a rehearsal says it leaves out, are generated from here.
 
+import type { ServiceSpec } from "./service.ts"
+
 export type Orchestrator = "drydock" | "swarm"
 
 /** The orchestrators' names in messages. */
@@ -16,10 +18,13 @@ export interface Difference {
   readonly swarm: string
   /** Whether a simulation of Docker's swarm takes Swarm's side. Otherwise it behaves like Drydock, or has no such thing. */
   readonly isSimulated: boolean
-  /**
-   * How a rehearsal's report names the situation. Set if it is not simulated, and can change what happens to a stack.
-   */
-  readonly caveat?: string
+  /** Set if the difference is not simulated, and can change what happens to a stack. */
+  readonly caveat?: {
+    /** How a rehearsal's report names the situation. */
+    readonly words: string
+    /** Whether a service uses the feature. A report has the caveat only if one of its services does. */
+    readonly concerns: (spec: ServiceSpec) => boolean
+  }
 }
 
 /** The table of differences. Each key says what Drydock does. */
@@ -59,7 +64,7 @@ export const differences = {
     drydock: "managers dial each other again within seconds",
     swarm: "the cut-off manager can need a minute or two to return",
     isSimulated: false,
-    caveat: "a manager's return after a long cut",
+    caveat: { words: "a manager's return after a long cut", concerns: () => true },
   },
   executesOnce: {
     area: "Availability",
@@ -67,7 +72,7 @@ export const differences = {
     drydock: "takes effect exactly once",
     swarm: "may report an error although it took effect",
     isSimulated: false,
-    caveat: "a request during a change of leader",
+    caveat: { words: "a request during a change of leader", concerns: () => true },
   },
   judgesSilenceByCause: {
     area: "Availability",
@@ -356,7 +361,10 @@ export const differences = {
     drydock: "runs the job once it is active",
     swarm: "only when the job changes",
     isSimulated: false,
-    caveat: "a node that was drained when a global job started",
+    caveat: {
+      words: "a node that was drained when a global job started",
+      concerns: ({ Mode }) => Mode?.GlobalJob !== undefined,
+    },
   },
   handlesChangesAtOnce: {
     area: "Scheduling",
@@ -408,7 +416,10 @@ export const differences = {
     drydock: "the client's",
     swarm: "one of the ingress network",
     isSimulated: false,
-    caveat: "a service that reads its clients' addresses",
+    caveat: {
+      words: "a service that reads its clients' addresses",
+      concerns: ({ EndpointSpec }) => EndpointSpec?.Ports?.some(({ PublishMode }) => PublishMode !== "host") === true,
+    },
   },
   needsTwoPorts: {
     area: "Networking",

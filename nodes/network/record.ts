@@ -1,4 +1,5 @@
 import type { Network } from "../../core/model/network.ts"
+import type { EncodedState } from "./endpoint-state.ts"
 
 /**
  * A node's information about its networks, as flat keyed records so that updates are incremental. Real and simulated
@@ -77,7 +78,7 @@ export interface PublishedPort {
 }
 
 /** The attachment of a task, or of a standalone container, which has no service. */
-export interface Endpoint {
+export interface Endpoint extends EncodedState {
   readonly kind: "endpoint"
   readonly networkId: string
   readonly taskId: string
@@ -89,32 +90,9 @@ export interface Endpoint {
   readonly address6?: string
   /** The container's name, then its aliases. */
   readonly names: ReadonlyArray<string>
-  /** Whether the task may get new connections: it is running, healthy and not about to stop. */
-  readonly isActive: boolean
-  /** Set if the endpoint is inactive although its task has been running, as before a stop. */
-  readonly hasServed?: true
-  /**
-   * Set for a task of a Compose project that is not healthy yet. It gets connections only while no endpoint is active.
-   */
-  readonly isStarting?: true
-  /**
-   * Set on the ingress network in place of `isStarting`, for a task that is not healthy yet. It gets no connections,
-   * but clients wait for it while no endpoint is active.
-   */
-  readonly isAwaited?: true
-  /**
-   * Set if the task is unhealthy, or its host is shutting down. It gets new connections only if no other endpoint can
-   * take them.
-   */
-  readonly isWithdrawn?: true
-  /**
-   * Set if the task is inactive only because its node is down. If its host answers probes, it gets connections while no
-   * other task serves, and keeps the additional `names` while no other container has them.
-   */
-  readonly lost?: { readonly names: ReadonlyArray<string> }
   /**
    * Set if the task's node is down, and its replacement writes its data elsewhere. Other nodes reset their connections
-   * to it.
+   * to it. This is independent of its state.
    */
   readonly isCutOff?: true
   /**
@@ -123,9 +101,6 @@ export interface Endpoint {
    */
   readonly ports?: ReadonlyArray<PublishedPort>
 }
-
-export const mayGetConnections = ({ isActive, isStarting, lost }: Endpoint): boolean =>
-  isActive || isStarting === true || lost !== undefined
 
 /** Changes of the networks that a node is on. They are applied in this order. */
 export interface RecordChanges {

@@ -1,9 +1,10 @@
 import { isOpenNetwork } from "../../core/model/labels/project-labels.ts"
 import { KeyIndex } from "../../core/store/key-index.ts"
 import { type Policy, policies } from "../../core/store/policy.ts"
+import { hasBeenHealthy, isActive, mayGetConnections, stateOf } from "./endpoint-state.ts"
 import { byGatewayOrder } from "./gateway-order.ts"
 import type { AttachedNetwork, Endpoint, NetworkRecord, Peer, RecordChanges, ServiceRecord } from "./record.ts"
-import { isSameRecord, keyOf, mayGetConnections } from "./record.ts"
+import { isSameRecord, keyOf } from "./record.ts"
 
 /** A change of a record. `before` is undefined if it is new, and `after` if it was removed. */
 export interface AppliedRecord {
@@ -177,10 +178,11 @@ export class NetworkView {
     const known = members?.active.get(serviceId)
     if (known !== undefined) return known
     const endpoints = [...(members?.endpoints.get(serviceId)?.values() ?? [])]
-    const healthy = endpoints.filter(({ isActive }) => isActive)
-    const lost = endpoints.filter((endpoint) => endpoint.lost && !this.#unreachable.has(endpoint.nodeId))
-    const serves = ({ nodeId, isWithdrawn }: Endpoint): boolean => !isWithdrawn && !this.#unreachable.has(nodeId)
-    const usual = healthy.length > 0 ? healthy : endpoints.filter(({ isStarting }) => isStarting)
+    const healthy = endpoints.filter(isActive)
+    const lost = endpoints.filter((endpoint) => stateOf(endpoint) === "lost" && !this.#unreachable.has(endpoint.nodeId))
+    const serves = (endpoint: Endpoint): boolean =>
+      stateOf(endpoint) !== "withdrawn" && !this.#unreachable.has(endpoint.nodeId)
+    const usual = healthy.length > 0 ? healthy : endpoints.filter((endpoint) => stateOf(endpoint) === "starting")
     const active = lost.length > 0 && !healthy.some(serves) ? lost : usual
     active.sort((a, b) => (a.taskId < b.taskId ? -1 : 1))
     const reachable = active.filter(({ nodeId }) => !this.#unreachable.has(nodeId))
@@ -195,7 +197,7 @@ export class NetworkView {
   /** The IDs of a service's tasks that clients of its published ports may wait for. */
   awaitedTasks(id: string, serviceId: string): ReadonlyArray<string> {
     const endpoints = [...(this.#networks.get(id)?.endpoints.get(serviceId)?.values() ?? [])]
-    return endpoints.filter(({ isAwaited }) => isAwaited).map(({ taskId }) => taskId)
+    return endpoints.filter((endpoint) => stateOf(endpoint) === "awaited").map(({ taskId }) => taskId)
   }
 
   /** A task's endpoint on a network. */
@@ -298,11 +300,11 @@ export class NetworkView {
       return { addresses: addressesOf([own, ...this.#otherReplicas(own)]), isOrdered: true }
 
     // A health check that uses its service's name has to test its own task, and not the one that it replaces.
-    if (own?.isStarting && !ofTasks && services.some(({ serviceId }) => serviceId === own.serviceId))
+    if (own && stateOf(own) === "starting" && !ofTasks && services.some(({ serviceId }) => serviceId === own.serviceId))
       return { addresses: addressesOf([own]) }
 
     // Without a health check, a task is ready as soon as it can ask. The leader learns that later.
-    const isReady = own && asker.hasHealthCheck === false && !own.isActive && !own.hasServed
+    const isReady = own && asker.hasHealthCheck === false && !hasBeenHealthy(own)
     const tasksOf = (serviceId: string): ReadonlyArray<Endpoint> => [
       ...(isReady && own.serviceId === serviceId ? [own] : []),
       ...this.activeEndpoints(id, serviceId),
@@ -330,9 +332,7 @@ export class NetworkView {
    */
   #hasBackend(id: string, serviceId: string): boolean {
     const endpoints = [...(this.#networks.get(id)?.endpoints.get(serviceId)?.values() ?? [])]
-    return endpoints.some(
-      ({ isActive, hasServed, nodeId }) => (isActive || hasServed) && !this.#unreachable.has(nodeId),
-    )
+    return endpoints.some((endpoint) => hasBeenHealthy(endpoint) && !this.#unreachable.has(endpoint.nodeId))
   }
 
   /**
@@ -340,7 +340,7 @@ export class NetworkView {
    * healthy, because its health check could otherwise reach them.
    */
   #otherReplicas(own: Endpoint): ReadonlyArray<Endpoint> {
-    if (!own.isActive && !own.lost) return []
+    if (!isActive(own) && stateOf(own) !== "lost") return []
     return this.activeEndpoints(own.networkId, own.serviceId).filter((other) => slotOf(other) !== slotOf(own))
   }
 

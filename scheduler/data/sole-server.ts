@@ -21,11 +21,28 @@ import { scan, type Work } from "../../core/work.ts"
 import type { ControlLoop, CycleInput } from "../loop.ts"
 import { isDesiredRunning, newestOf } from "../tasks.ts"
 
+/** Which replicas of a database may run a server. The state only goes down this list. */
+type AllowedServers =
+  /** The service has never been scaled. Its volume may still remember a slot from before it was created again. */
+  | { readonly state: "undecided" }
+  /** It has run with one replica. That slot has the data, and any other waits. */
+  | { readonly state: "one"; readonly slot: number }
+  /** It is a replica set, and stays one even if it is scaled down to one replica. */
+  | { readonly state: "all" }
+
+const only = (slot: number): AllowedServers => ({ state: "one", slot })
+
+/** Reads the state from the stored field `ServerSlots`. */
+function allowedServersOf({ ServerSlots }: Service): AllowedServers {
+  if (ServerSlots === undefined) return { state: "undecided" }
+  return ServerSlots === "all" ? { state: "all" } : only(ServerSlots)
+}
+
 /** The place of a database's data in words, such as "/srv/db", if further replicas would have to wait. */
 export function soleDataOf(reader: Reader, service: Service): string | undefined {
-  const { Spec, ServerSlots } = service
-  if (ServerSlots === "all" || modeOf(Spec) !== "replicated" || !policyOf(reader).guardsStackData) return undefined
-  if (Spec.TaskTemplate.Placement?.MaxReplicas === 1) return undefined
+  const { Spec } = service
+  if (modeOf(Spec) !== "replicated" || !policyOf(reader).guardsStackData) return undefined
+  if (allowedServersOf(service).state === "all" || Spec.TaskTemplate.Placement?.MaxReplicas === 1) return undefined
 
   const server = serverOfService(Spec)
   if (server === undefined) {
@@ -57,8 +74,10 @@ export function hasCertainServer(reader: Reader, { ID, Spec }: Service): boolean
 
 /** The only slot of a scaled-up database that may run. Undefined if the service has one replica, or all may run. */
 export function soleSlotOf(reader: Reader, service: Service | undefined): number | undefined {
-  if (service === undefined || service.ServerSlots === "all" || replicasOf(service.Spec) <= 1) return undefined
-  const slot = service.ServerSlots ?? ownerSlotOf(reader, service)
+  if (service === undefined || replicasOf(service.Spec) <= 1) return undefined
+  const allowed = allowedServersOf(service)
+  if (allowed.state === "all") return undefined
+  const slot = allowed.state === "one" ? allowed.slot : ownerSlotOf(reader, service)
   return slot !== undefined && soleDataOf(reader, service) !== undefined ? slot : undefined
 }
 
@@ -90,18 +109,35 @@ export class ServerSlotKeeper implements ControlLoop {
 
 function noteScaling(tx: Transaction, before: Service): void {
   const service = tx.get("services", before.ID)
-  if (service === undefined || service.ServerSlots === "all" || modeOf(service.Spec) !== "replicated") return
-  const [had, has] = [replicasOf(before.Spec), replicasOf(service.Spec)]
-  if ((had === has && service.ServerSlots === undefined) || !mayBeDatabase(programOf(service.Spec))) return
+  if (service === undefined || modeOf(service.Spec) !== "replicated" || !mayBeDatabase(programOf(service.Spec))) return
+  const { state } = allowedServersOf(service)
+  if (state === "all" || (state === "undecided" && replicasOf(before.Spec) === replicasOf(service.Spec))) return
 
-  let ServerSlots: Service["ServerSlots"] = service.ServerSlots
+  const next = afterScaling(tx, service, beforeScaling(tx, before, service))
+  if (next.state === "undecided") return
+  const ServerSlots = next.state === "one" ? next.slot : "all"
+  if (ServerSlots !== service.ServerSlots) tx.update("services", { ...service, ServerSlots })
+}
 
-  if (had === 1) ServerSlots = newestOf(tx.find("tasks", "service", before.ID).filter(isDesiredRunning))?.Slot ?? 1
-  else if (had > 1) ServerSlots = soleSlotOf(tx, before) ?? "all"
-  else if (Object.keys(service.FolderHomes ?? {}).length === 1) ServerSlots ??= 1
+/** What the replicas that a database had before a change show about its servers. */
+function beforeScaling(reader: Reader, before: Service, service: Service): AllowedServers {
+  const replicas = replicasOf(before.Spec)
+  if (replicas === 1)
+    return only(newestOf(reader.find("tasks", "service", before.ID).filter(isDesiredRunning))?.Slot ?? 1)
+  if (replicas > 1) {
+    const slot = soleSlotOf(reader, before)
+    return slot === undefined ? { state: "all" } : only(slot)
+  }
+  // Without replicas, the records of its host folders show whether a single one has run.
+  const known = allowedServersOf(service)
+  return known.state === "undecided" && Object.keys(service.FolderHomes ?? {}).length === 1 ? only(1) : known
+}
+
+/** The servers that a database may run with its new spec. */
+function afterScaling(reader: Reader, service: Service, earlier: AllowedServers): AllowedServers {
+  if (earlier.state !== "one") return earlier
+  const replicas = replicasOf(service.Spec)
   // After a scaling to 0, the first replica gets slot 1.
-  if (has === 0 && typeof ServerSlots === "number") ServerSlots = 1
-  if (has > 1 && ServerSlots !== undefined && soleDataOf(tx, service) === undefined) ServerSlots = "all"
-  if (ServerSlots !== undefined && ServerSlots !== service.ServerSlots)
-    tx.update("services", { ...service, ServerSlots })
+  if (replicas === 0) return only(1)
+  return replicas > 1 && soleDataOf(reader, service) === undefined ? { state: "all" } : earlier
 }

@@ -12,7 +12,7 @@ import { createdAt } from "../../core/store/steady-time.ts"
 import { slotKey } from "../../core/store/tables.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import { isDesiredRunning, isServing, newestOf } from "../tasks.ts"
-import { reasonOfSurplus } from "../volumes/waiting.ts"
+import { reasonOfSurplus } from "../volumes/surplus.ts"
 import { mayStartDuringDrain } from "./replacements.ts"
 
 /** How many replicas a drain leaves serving: a majority, unless `parallelism` allows more to be down. */

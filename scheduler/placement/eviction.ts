@@ -35,7 +35,7 @@ interface Search {
   readonly now: Instant
   readonly facts: NodeFacts
   /** An index of only the crowded node, with the tasks that would stay. */
-  readonly reserved: NodeIndex
+  readonly staying: NodeIndex
 }
 
 /** The most choices that one search tries. Bounds cut nearly all of them, unless the other nodes are almost full. */
@@ -69,8 +69,8 @@ export function* findEvictions(
   nodeId: string,
   wanted: Request,
 ): Work<ReadonlyArray<Eviction> | undefined> {
-  const { reader, capacity } = search
-  const info = capacity.get(nodeId)
+  const { reader, staying } = search
+  const info = staying.get(nodeId)
   if (info === undefined) return undefined
   const pipeline = new Pipeline(wanted)
   const holdsPort = ({ request }: Evictable): boolean =>
@@ -106,9 +106,9 @@ export function* findEvictions(
     for (const [at, candidate] of rest.entries()) {
       // Of equal tasks, only the number matters.
       if (candidate.request === rest[at - 1]?.request) continue
-      capacity.updateReservation(reader, candidate.task.ID, undefined)
+      staying.updateReservation(reader, candidate.task.ID, undefined)
       const found = yield* choose(home, [...chosen, candidate], rest.slice(at + 1), count - 1)
-      capacity.updateReservation(reader, candidate.task.ID, candidate.task)
+      staying.updateReservation(reader, candidate.task.ID, candidate.task)
       if (found || holdsPort(candidate)) return found
     }
     return undefined
@@ -123,13 +123,13 @@ export function* findEvictions(
 
 /** The tasks on a node that take up capacity, and could each go to some other node. */
 function* evictableOn(search: Search, nodeId: string): Work<Array<Evictable>> {
-  const { reader, facts, capacity } = search
+  const { reader, facts, staying } = search
   const candidates: Array<Evictable> = []
   const verdicts = new Map<Request, Request | false>()
   for (const task of reader.find("tasks", "node", nodeId)) {
     yield
     const service = reader.get("services", task.ServiceID)
-    if (!service || !mayBeAlive(task) || isLeaving(task) || !capacity.hasReservation(task.ID)) continue
+    if (!service || !mayBeAlive(task) || isLeaving(task) || !staying.hasReservation(task.ID)) continue
     const request = facts.nodes.requestOf(reader, task)
     const next =
       verdicts.get(request) ?? (isBounded(request) && mayBeEvicted(reader, service) && nextRequestOf(reader, service))

@@ -16,7 +16,8 @@ import { Arrivals } from "./arrivals.ts"
 import type { NodeFacts } from "./node-facts.ts"
 import { NodeIndex } from "./node-index.ts"
 import type { NodeInfo } from "./node-info.ts"
-import { destinationOf, mayHaveOwnNode, Returning, type Search } from "./own-node.ts"
+import { destinationOf, mayHaveOwnNode, type Search } from "./own-node.ts"
+import { OwnNodeQueue } from "./own-node-queue.ts"
 import { type IsOverdue, withPenalties } from "./penalties.ts"
 import { Pipeline, suits } from "./pipeline.ts"
 import { AvoidingRanking, ClusterRanking, Failures, inMapOrder, type Ranking, type RankingContext } from "./ranking.ts"
@@ -80,7 +81,7 @@ export class Placer implements NodeFacts {
 
   /** The preassigned tasks, and all groups. */
   readonly #waiting = new Waiting()
-  readonly #returning = new Returning()
+  readonly #withOwnNode = new OwnNodeQueue()
   #untried = new Set<Group>()
   readonly #delayed = new Set<Group>()
 
@@ -140,7 +141,7 @@ export class Placer implements NodeFacts {
       this.#hasFreedResources = true
     }
 
-    if (!this.#returning.isEmpty) this.#returning.remove(id)
+    if (!this.#withOwnNode.isEmpty) this.#withOwnNode.remove(id)
     this.reserved.take(reader, id, task)
     if (task?.Status.State !== "pending" || !isDesiredRunning(task) || task.WaitsFor !== undefined) {
       this.#waiting.remove(id)
@@ -152,12 +153,12 @@ export class Placer implements NodeFacts {
     const group = this.#waiting.add(task, returnsHome ? { ...request, returnsHome } : request)
     if (group) this.#untried.add(group)
     if (task.NodeID !== undefined) this.#changedNodes.add(task.NodeID)
-    else if (mayHaveOwnNode(reader, task, request)) this.#returning.add(reader, task)
+    else if (mayHaveOwnNode(reader, task, request)) this.#withOwnNode.add(reader, task)
   }
 
   /** Holds the pending tasks whose group has yet to choose its node, and releases those of the previous call. */
   holdUndecided(taskIds: ReadonlySet<string>): void {
-    this.#returning.setUndecided(taskIds)
+    this.#withOwnNode.setUndecided(taskIds)
   }
 
   /**
@@ -174,8 +175,8 @@ export class Placer implements NodeFacts {
     yield* each(changedNodes, (nodeId) => this.#confirmPreassigned(round, nodeId))
 
     const hasNews = this.#hasFreedResources || this.#untried.size > 0
-    if (!this.#returning.isEmpty)
-      yield* this.#placeReturning(round, hasNews ? this.#returning.all() : this.#returning.held())
+    if (!this.#withOwnNode.isEmpty)
+      yield* this.#placeOnOwnNodes(round, hasNews ? this.#withOwnNode.all() : this.#withOwnNode.held())
 
     const untried = this.#untried
     this.#untried = new Set()
@@ -246,14 +247,14 @@ export class Placer implements NodeFacts {
     }
   }
 
-  *#placeReturning(round: Round, ids: Iterable<string>): Work<void> {
+  *#placeOnOwnNodes(round: Round, ids: Iterable<string>): Work<void> {
     const { reader } = round
     for (const id of [...ids]) {
       const task = reader.get("tasks", id)
       if (task === undefined) continue
       const takeBack = this.reserved.lend(reader, id)
-      const destination = destinationOf(round, this, task, this.#returning.isUndecided(id))
-      const wasHeld = this.#returning.release(id)
+      const destination = destinationOf(round, this, task, this.#withOwnNode.isUndecided(id))
+      const wasHeld = this.#withOwnNode.release(id)
       switch (destination.type) {
         case "node":
           this.#waiting.remove(id)
@@ -261,7 +262,7 @@ export class Placer implements NodeFacts {
           break
         case "wait":
           this.#waiting.remove(id)
-          this.#returning.hold(id)
+          this.#withOwnNode.hold(id)
           explainWait(round, task, destination.reason)
           break
         case "anywhere":
@@ -299,7 +300,7 @@ export class Placer implements NodeFacts {
    * left.
    */
   *#joinSharers(round: Round, { request, ids }: Group): Work<boolean> {
-    if (request.hasLocalVolumes && round.nodeOfVolume.size > 0) yield* this.#placeReturning(round, ids)
+    if (request.hasLocalVolumes && round.nodeOfVolume.size > 0) yield* this.#placeOnOwnNodes(round, ids)
     return ids.size > 0
   }
 
@@ -346,8 +347,8 @@ export class Placer implements NodeFacts {
     const generic = request.generic.length > 0 ? info.chooseGeneric(request.generic) : undefined
     this.nodes.assign(taskId, info, request, generic)
     round.placed.push({ taskId, nodeId: info.id, preassigned, generic })
-    if (this.#returning.isEmpty) return
-    for (const name of this.#returning.remove(taskId)) round.nodeOfVolume.set(name, info.id)
+    if (this.#withOwnNode.isEmpty) return
+    for (const name of this.#withOwnNode.remove(taskId)) round.nodeOfVolume.set(name, info.id)
   }
 
   *#explainRefusal(round: Round, group: Group, verdicts: Verdicts): Work<void> {

@@ -109,7 +109,7 @@ export class ReservedCapacity {
   *#handOut(reader: Reader, now: Instant): Work<CapacityDecisions> {
     const answers: Array<CapacityDecisions["answers"][number]> = []
     const evictions: Array<CapacityDecisions["evictions"][number]> = []
-    const rooms = new Map<NodeInfo, NodeIndex>()
+    const indexes = new Map<NodeInfo, NodeIndex>()
     const claims: Array<CapacityClaim> = []
     const crowded: Array<CapacityClaim> = []
 
@@ -132,9 +132,9 @@ export class ReservedCapacity {
       const claim = find()
       if (claim === undefined) continue
       claims.push(claim)
-      const capacity = rooms.get(claim.info) ?? stayingOn(reader, claim.info)
-      rooms.set(claim.info, capacity)
-      if (yield* withoutOwnTask(reader, capacity, claim, reserveIfFits(capacity, claim))) {
+      const staying = indexes.get(claim.info) ?? stayingOn(reader, claim.info)
+      indexes.set(claim.info, staying)
+      if (yield* withoutOwnTask(reader, staying, claim, reserveIfFits(staying, claim))) {
         keep(claim)
         const isFree = !reader.find("tasks", "node", claim.info.id).some((task) => isAboutToLeave(reader, task))
         answer(claim, isFree ? "kept" : undefined)
@@ -143,9 +143,9 @@ export class ReservedCapacity {
 
     // Others make way only now, so that they do not go where capacity is kept.
     for (const claim of crowded) {
-      const capacity = rooms.get(claim.info)
-      const search = capacity && claim.mayEvict && this.#findEvictions(reader, now, capacity, claim)
-      const leaving = search ? yield* withoutOwnTask(reader, capacity, claim, search) : undefined
+      const staying = indexes.get(claim.info)
+      const search = staying && claim.mayEvict && this.#findEvictions(reader, now, staying, claim)
+      const leaving = search ? yield* withoutOwnTask(reader, staying, claim, search) : undefined
       answer(claim, leaving ? undefined : "lacking")
       if (leaving === undefined) continue
       keep(claim)
@@ -163,12 +163,12 @@ export class ReservedCapacity {
   *#findEvictions(
     reader: Reader,
     now: Instant,
-    capacity: NodeIndex,
+    staying: NodeIndex,
     claim: CapacityClaim,
   ): Work<ReadonlyArray<Eviction> | undefined> {
-    const leaving = yield* findEvictions({ reader, now, facts: this.#facts, capacity }, claim.info.id, claim.request)
-    for (const { task } of leaving ?? []) capacity.updateReservation(reader, task.ID, undefined)
-    if (leaving) yield* reserveIfFits(capacity, claim)
+    const leaving = yield* findEvictions({ reader, now, facts: this.#facts, staying }, claim.info.id, claim.request)
+    for (const { task } of leaving ?? []) staying.updateReservation(reader, task.ID, undefined)
+    if (leaving) yield* reserveIfFits(staying, claim)
     return leaving
   }
 
@@ -179,32 +179,32 @@ export class ReservedCapacity {
 
 /** An index of only this node, with the tasks that are going to stay on it. */
 function stayingOn(reader: Reader, { id, node }: NodeInfo): NodeIndex {
-  const capacity = new NodeIndex()
-  if (node) capacity.putNode(node)
+  const staying = new NodeIndex()
+  if (node) staying.putNode(node)
   for (const task of reader.find("tasks", "node", id))
-    if (isDesiredRunning(task) && !isAboutToLeave(reader, task)) capacity.updateReservation(reader, task.ID, task)
-  return capacity
+    if (isDesiredRunning(task) && !isAboutToLeave(reader, task)) staying.updateReservation(reader, task.ID, task)
+  return staying
 }
 
 /** Reserves a claim in its node's own index. Returns false if it does not fit. */
-function* reserveIfFits(capacity: NodeIndex, { task, info: { id }, request }: CapacityClaim): Work<boolean> {
+function* reserveIfFits(staying: NodeIndex, { task, info: { id }, request }: CapacityClaim): Work<boolean> {
   yield
-  const info = capacity.get(id)
+  const info = staying.get(id)
   if (info === undefined || !new Pipeline(request).hasCapacity(info)) return false
-  capacity.assign(keyOf(task), info, request, info.chooseGeneric(request.generic))
+  staying.assign(keyOf(task), info, request, info.chooseGeneric(request.generic))
   return true
 }
 
 /** Tries a claim in the place of the task that its update would stop. That task counts again if the attempt fails. */
 function* withoutOwnTask<A>(
   reader: Reader,
-  capacity: NodeIndex,
+  staying: NodeIndex,
   { task, info }: CapacityClaim,
   attempt: Work<A>,
 ): Work<A> {
   const isThere = task.NodeID === info.id && mayBeAlive(task)
-  if (isThere) capacity.updateReservation(reader, task.ID, undefined)
+  if (isThere) staying.updateReservation(reader, task.ID, undefined)
   const result = yield* attempt
-  if (isThere && !result) capacity.updateReservation(reader, task.ID, task)
+  if (isThere && !result) staying.updateReservation(reader, task.ID, task)
   return result
 }

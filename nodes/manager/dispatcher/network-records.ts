@@ -13,6 +13,7 @@ import { ingressNetwork } from "../../../scheduler/allocator/allocation.ts"
 import { keptHostname } from "../../../scheduler/hostnames.ts"
 import { isServing } from "../../../scheduler/tasks.ts"
 import { expand, templateContext } from "../../agent/template/context.ts"
+import { type EndpointState, encodeState } from "../../network/endpoint-state.ts"
 import {
   dataPathAddrLabel,
   dataPathLabel,
@@ -204,11 +205,20 @@ const keepsEndpoints = (store: Reader, { before, after }: AppliedTo<"tasks">): b
   before.NetworksAttachments === after.NetworksAttachments &&
   before.SpecVersion.Index === after.SpecVersion.Index
 
+/** A task's state on all its networks. `ofTask` refines "preparing" for a task that is reached early. */
+function stateOfTask(task: Task): EndpointState {
+  if (isServing(task) && task.Withdrawn !== "silent")
+    return task.Withdrawn || task.Status.IsUnhealthy ? "withdrawn" : "serving"
+  if (servesOnDownNode(task)) return "lost"
+  return task.Status.State === "running" ? "stopping" : "preparing"
+}
+
 function ofTask(store: Reader, task: Task): ReadonlyArray<NetworkRecord> {
   const { ID, ServiceID, NodeID, NetworksAttachments = [], Status } = task
   const isPlaced = NodeID !== undefined && isOnNode(Status.State)
   if (!isPlaced || NetworksAttachments.length === 0) return []
-  const isActive = isServing(task) && task.Withdrawn !== "silent"
+  const state = stateOfTask(task)
+  const isActive = state === "serving" || state === "withdrawn"
   const name = taskName(store, task)
   const isOnHost = specOf(store, task)?.Networks?.some(({ Target }) => Target === "host") ?? false
   const own = specRecordOf(store, task)?.EndpointSpec
@@ -220,19 +230,16 @@ function ofTask(store: Reader, task: Task): ReadonlyArray<NetworkRecord> {
     // Published ports lead only to healthy tasks.
     if (store.get("networks", endpoint.networkId)?.Spec.Ingress)
       return ports.length > 0
-        ? { ...endpoint, ...(differs && { ports }), ...(isStarting && { isAwaited: true }) }
+        ? { ...endpoint, ...(differs && { ports }), ...(isStarting && encodeState("awaited")) }
         : endpoint
-    return isStarting ? { ...endpoint, isStarting } : endpoint
+    return isStarting ? { ...endpoint, ...encodeState("starting") } : endpoint
   }
   const endpoints = endpointsOf(NetworksAttachments, {
     taskId: ID,
     serviceId: ServiceID,
     nodeId: NodeID,
     names: isActive ? [...new Set([name, ...containerNames(store, task, name)])] : [name],
-    isActive,
-    ...(!isActive && Status.State === "running" && { hasServed: true }),
-    ...(isActive && (task.Withdrawn || Status.IsUnhealthy) && { isWithdrawn: true }),
-    ...(servesOnDownNode(task) && { lost: { names: containerNames(store, task, name) } }),
+    ...encodeState(state, state === "lost" ? containerNames(store, task, name) : []),
     ...(isCutOff(task) && { isCutOff: true }),
   }).map(forItsNetwork)
   // A container on the host network has no address on other networks.
@@ -260,7 +267,13 @@ function hostnameOf(store: Reader, task: Task, name: string): string {
 }
 
 const ofContainer = ({ ID, NodeID, Names, NetworksAttachments }: ContainerAttachment): ReadonlyArray<NetworkRecord> =>
-  endpointsOf(NetworksAttachments, { taskId: ID, serviceId: "", nodeId: NodeID, names: Names, isActive: true })
+  endpointsOf(NetworksAttachments, {
+    taskId: ID,
+    serviceId: "",
+    nodeId: NodeID,
+    names: Names,
+    ...encodeState("serving"),
+  })
 
 function endpointsOf(
   attachments: ReadonlyArray<NetworkAttachment>,

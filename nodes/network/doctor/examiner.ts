@@ -9,6 +9,7 @@ import type { NetworkDriver } from "../driver/driver.ts"
 import { deviceName } from "../driver/overlay.ts"
 import { findCollision } from "../driver/underlay.ts"
 import { ownPeer } from "../driver/wanted-host.ts"
+import { isActive } from "../endpoint-state.ts"
 import { bridgesWithoutNat } from "../host/engine-nat.ts"
 import { readRoutes } from "../host/routes.ts"
 import { isNameServer } from "../names/exchange.ts"
@@ -96,7 +97,7 @@ export class NetworkExaminer {
       const own = ownPeer(this.#view, this.#nodeId, networkId)
       if (own === undefined || !this.#view.network(networkId)?.Spec.Ingress) return {}
       const local = localAddressOf(own, this.#driver.underlay().nat)
-      const active = this.#view.endpoints(networkId).filter(({ isActive, address }) => isActive && address !== "")
+      const active = this.#view.endpoints(networkId).filter((endpoint) => isActive(endpoint) && endpoint.address !== "")
       const nodes = [...new Set(active.map(({ nodeId }) => nodeId))]
       const tasksOn = (id: string) =>
         active.flatMap(({ nodeId, address }) => (nodeId === id ? address : [])).slice(0, 3)

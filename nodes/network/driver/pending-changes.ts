@@ -1,5 +1,6 @@
 import { macOf } from "../../../core/ip.ts"
-import { mayGetConnections, type NetworkRecord } from "../record.ts"
+import { mayGetConnections, stateOf } from "../endpoint-state.ts"
+import type { NetworkRecord } from "../record.ts"
 import type { AppliedRecord, NetworkView } from "../view.ts"
 
 /** The work that changes of the view cause on a host, by network, so that it need not reconcile everything. */
@@ -38,7 +39,7 @@ export class PendingChanges {
         if (record?.kind !== "endpoint") continue
         if (isCutOff(before) !== isCutOff(after)) this.cutOff.add(record.networkId)
         // If `before` and `after` are the same record, its node has stopped or resumed answering probes.
-        if (before === after || targetOf(before) !== targetOf(after) || isWithdrawn(before) !== isWithdrawn(after))
+        if (before === after || targetOf(before) !== targetOf(after))
           add(this.virtualIps, record.networkId, view.service(record.networkId, record.serviceId)?.virtualIp)
         if (hasMoved && record.address !== "") add(this.moved, record.networkId, macOf(record.address))
       }
@@ -48,12 +49,10 @@ export class PendingChanges {
 
 /** A text with an endpoint's address and state, to detect changes. Undefined if it may get no new connections. */
 const targetOf = (record: NetworkRecord | undefined): string | undefined =>
-  record?.kind === "endpoint" && mayGetConnections(record)
-    ? `${record.address} ${record.isActive} ${record.isStarting}`
-    : undefined
+  record?.kind === "endpoint" && mayGetConnections(record) ? `${record.address} ${stateOf(record)}` : undefined
 
 const isWithdrawn = (record: NetworkRecord | undefined): boolean =>
-  record?.kind === "endpoint" && record.isWithdrawn === true
+  record?.kind === "endpoint" && stateOf(record) === "withdrawn"
 
 const isCutOff = (record: NetworkRecord | undefined): boolean => record?.kind === "endpoint" && record.isCutOff === true
 

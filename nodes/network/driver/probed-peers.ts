@@ -1,4 +1,5 @@
 import { withoutPrefix } from "../../../core/ip.ts"
+import { isActive, stateOf } from "../endpoint-state.ts"
 import type { HostState } from "../host/state.ts"
 import type { NetworkView } from "../view.ts"
 import { directPeers, localAddressOf, type Nat } from "./data-path.ts"
@@ -30,7 +31,8 @@ export interface ProbedPeers {
 export function probedPeers(view: NetworkView, nodeId: string, devices: HostState["devices"], nat?: Nat): ProbedPeers {
   const serving = taskAddresses(view)
   const lost = new Set<string>()
-  for (const record of view.records.values()) if (record.kind === "endpoint" && record.lost) lost.add(record.nodeId)
+  for (const record of view.records.values())
+    if (record.kind === "endpoint" && stateOf(record) === "lost") lost.add(record.nodeId)
   lost.delete(nodeId)
   const addresses = new Map<string, ReadonlyArray<string>>()
   const probers = new Map<string, Prober>()
@@ -61,7 +63,8 @@ export function probedPeers(view: NetworkView, nodeId: string, devices: HostStat
 function taskAddresses(view: NetworkView): ReadonlyMap<string, ReadonlyArray<string>> {
   const found = new Map<string, ReadonlyArray<string>>()
   for (const record of view.records.values()) {
-    if (record.kind !== "endpoint" || !(record.isActive || record.lost) || record.address === "") continue
+    if (record.kind !== "endpoint" || !(isActive(record) || stateOf(record) === "lost") || record.address === "")
+      continue
     const key = `${record.networkId} ${record.nodeId}`
     const known = found.get(key) ?? []
     if (known.length < tasks_max) found.set(key, [...known, record.address])

@@ -4,7 +4,7 @@ import { specOf } from "../../../core/store/reader.ts"
 import type { ClusterStore } from "../../../core/store/store.ts"
 import { constraintsOf, nodeMatches } from "../../../scheduler/placement/constraint.ts"
 import { boundVolumes } from "../../../scheduler/volumes/binding.ts"
-import { reasonOfSurplus } from "../../../scheduler/volumes/waiting.ts"
+import { reasonOfSurplus } from "../../../scheduler/volumes/surplus.ts"
 import { isWanted } from "./checkers/tasks.ts"
 
 export const hasVolumes = (store: ClusterStore, task: Task): boolean =>

@@ -7,7 +7,7 @@ import type { VolumeRecord } from "../../../core/model/volume.ts"
 import { Random } from "../../../core/random.ts"
 import { complete } from "../../../core/work.ts"
 import type { CycleInput } from "../../../scheduler/loop.ts"
-import { HomeRecorder } from "../../../scheduler/volumes/homes.ts"
+import { HomeRecorder } from "../../../scheduler/volumes/home-recorder.ts"
 import { finishSurvey } from "../../../scheduler/volumes/survey.ts"
 import { name, recorded, withVolume } from "./volume.ts"
 

@@ -2,6 +2,7 @@ import { type Instant, seconds } from "../../../../core/instant.ts"
 import type { Network, NetworkAttachment } from "../../../../core/model/network.ts"
 import type { Service } from "../../../../core/model/service.ts"
 import { isTerminal, type Task } from "../../../../core/model/task.ts"
+import { isActive } from "../../../../nodes/network/endpoint-state.ts"
 import type { NetworkRecord } from "../../../../nodes/network/record.ts"
 import { Memo } from "../../../world/memo.ts"
 import type { Checker, CommittedEntry, ObservedEngines } from "../observation.ts"
@@ -122,7 +123,7 @@ export class AddressesFollowed extends AllocatedOnce {
   }
 
   #otherHolder(record: NetworkRecord, [config]: ReadonlyArray<{ readonly Subnet?: string }> = []): string | undefined {
-    if (record.kind !== "endpoint" || !record.isActive || record.address === "") return undefined
+    if (record.kind !== "endpoint" || !isActive(record) || record.address === "") return undefined
 
     const key = `${record.address} ${record.networkId}`
     if (!this.#firstTasks.has(key)) this.#firstTasks.set(key, record.taskId)
