@@ -1,9 +1,10 @@
 // What a change does to data, as the API reports it.
 
 /**
- * What a service stands to lose in a mount that changes. "data": what it has stored there. "possible data": it can
- * write there, before or after the change, but nothing is known to be left behind. "files": only files that the cluster
- * would not keep anyway.
+ * What a service may lose when one of its mounts changes.
+ * - "data": what it has stored there.
+ * - "possible data": it can write there, before or after the change, but nothing is known to be left behind.
+ * - "files": only files that the cluster would not keep anyway.
  */
 export type Stake = "data" | "possible data" | "files"
 

@@ -15,7 +15,8 @@ export function hasRunOnData(reader: Reader, spec: ServiceSpec, nodeId: string):
   const [service] = reader.find("services", "name", spec.Labels?.[oneOffLabel] ?? spec.Name)
   if (service === undefined) return false
   const server = serverOfService(spec)
-  // The leader knows no server in this image, but the node may find one, so any writable mount with a record counts.
+  // The leader does not recognize a database in this spec, but the node may find one in the image. So a recorded run on
+  // any writable mount counts.
   if (server === undefined)
     return usesOf(spec).some((use) => use.isWritable && isRecorded(reader, service, use, nodeId))
 
@@ -23,7 +24,8 @@ export function hasRunOnData(reader: Reader, spec: ServiceSpec, nodeId: string):
   const onDirectory = started.filter(
     (task) => serverOfService({ ...spec, TaskTemplate: specOf(reader, task) ?? {} })?.directory === server.directory,
   )
-  // A record names only the volume or folder, so it is no proof if all past tasks used another directory in it.
+  // A record names only the volume or folder, and not the directory in it. So it proves nothing if all past tasks had
+  // their data in another directory, as after a change of PGDATA.
   if (started.length > 0 && onDirectory.length === 0) return false
   if (isRecorded(reader, service, server.mount, nodeId)) return true
 

@@ -19,7 +19,7 @@ export function dataRiskOf(reader: Reader, service: Service, earlier: ServiceSpe
     return "check first that its image can still read the data"
 
   const facts = complete(factsAbout(reader, [earlier, ...since]))
-  // A later spec that merely lacked the volume has written nothing that the earlier one would miss.
+  // If a later spec simply lacked the volume, it has written nothing there that the earlier spec would miss.
   const hidesData = (spec: ServiceSpec): boolean =>
     takenData([spec], [earlier], facts).some(({ Stake }) => Stake === "data" || writesData(spec))
   return since.some(hidesData) ? "it mounts other data" : undefined

@@ -96,7 +96,8 @@ export function mayHaveData(
   const writes = usesOf(spec).some(({ kind, isWritable }) => isWritable && !["tmpfs", "files", "path"].includes(kind))
   if (writes || isJobMode(modeOf(spec))) return writes
 
-  // Only the nodes know an image's own volumes, so having no record proves something only if they had to report them.
+  // Only the nodes know which volumes an image declares. So the lack of a record shows that there is no data only if
+  // the nodes had to report such volumes for this service.
   const isOptedOut = Object.keys(spec.Labels ?? {}).some((key) => key.startsWith(volumeLabel))
   const areReported = hasStarted && spec.Labels?.[keepLabel] === "true" && !isOptedOut && modeOf(spec) === "replicated"
   return !areReported || volumes.some(({ Services }) => Services.includes(spec.Name))

@@ -66,7 +66,10 @@ const isCertainConflict = (own: Server, other: Server | undefined): boolean =>
   [own, other].every(({ isCertain, mayBeBelow }) => isCertain && !mayBeBelow) &&
   areConflictingServers(own, other)
 
-/** Whether a service's replicas are servers. They are only its clients if their stack has a certain one there. */
+/**
+ * Whether the replicas of a service are database servers that conflict with each other. They count as mere clients if
+ * another service of their stack is certainly the server of that directory.
+ */
 function doReplicasConflict(reader: Reader, task: Task, service: Service, own: Server): boolean {
   if (!areConflictingServers(own, own) || runsSideBySide(reader, task)) return false
   return own.isCertain || !hasCertainServer(reader, service)

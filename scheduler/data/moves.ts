@@ -22,8 +22,8 @@ import { requiredVolumes, type Whereabouts, whereabouts } from "./whereabouts.ts
 export function hasDataOnNodes(reader: Reader, service: Service): boolean {
   const { TaskTemplate } = service.Spec
   if (localVolumes(TaskTemplate).length > 0 || claimsOfService(reader, service, 1).length > 0) return true
-  // A folder counts only if it belongs to one replica. Replicas that all name the same one accept any node's, as with
-  // logs.
+  // A host folder counts only if each replica has its own. If all replicas name the same folder, as they do for logs,
+  // any node's folder will do.
   const hasFolderForEach = writtenFolders(TaskTemplate).some((path) => path.includes(".Task.Slot"))
   const hasFolder = writesToHost(TaskTemplate) || foldersOf(service.Spec).length > 0
   if (hasFolderForEach || (replicasOf(service.Spec) === 1 && hasFolder)) return true
@@ -72,8 +72,8 @@ export const looseFolders = (spec: ServiceSpec): ReadonlyArray<string> =>
   )
 
 /**
- * The claims by which a service owns volumes that no label of its stack decides about, as far as the specs show. The
- * leader has the last word, in `bindingOf`.
+ * The volumes that a service will own through implied protection: it writes to them, and no service of its stack has a
+ * label for them. This is a prediction from the specs. The leader decides in `bindingOf`.
  */
 export function impliedClaims(spec: ServiceSpec, stack: ReadonlyArray<ServiceSpec>): ReadonlyArray<Claim> {
   if (modeOf(spec) !== "replicated") return []

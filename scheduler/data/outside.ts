@@ -1,4 +1,5 @@
-// Determines which of the cluster's data is missed by containers and backups that run outside its services.
+// Finds the data that a container would not see if it ran outside the cluster's services, as with `docker run` or
+// `compose up`.
 
 import type { Mount } from "../../core/model/container-spec.ts"
 import { answersIn, detailsLabel } from "../../core/model/data/path-details.ts"
@@ -90,7 +91,10 @@ export function mayFindData(spec: ServiceSpec, volumes: ReadonlyArray<ShownVolum
   )
 }
 
-/** The facts from its services' specs that a volume's record keeps, because the data outlasts those services. */
+/**
+ * The facts that a volume's record copies from the specs of its services. They are needed after those services have
+ * been removed.
+ */
 export function notesOf({ ID, Origin }: VolumeRecord, users: ReadonlyArray<LiveUser>): Partial<VolumeRecord> {
   const volume = Origin?.Kind === "path" ? Origin.Path : ID
   // An entry with the user's `--path` answer is preferred, since a service may have the path without one, as after a

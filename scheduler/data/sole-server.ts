@@ -1,12 +1,16 @@
 /*
- * Keeps a known database on one server when it is scaled up from one replica. Further servers would answer under its
- * name without its data, whether that is in a volume, a host folder or an unnamed volume.
+ * Keeps a known database on one server when it is scaled up from one replica. Suppose that Postgres is scaled to 3. The
+ * two new servers would start empty, and answer two of three requests under the service's name. So they wait instead,
+ * whether the data is in a volume, a host folder or an unnamed volume.
  *
- * Exempt are Redis, a database that has had several replicas from the start or has run with several, one with a volume
- * or folder for each slot, `max_replicas_per_node: 1`, `per-node` and `drydock.share`.
+ * The rule does not apply to:
+ * - Redis;
+ * - a database that was created with several replicas, or has run with several;
+ * - a database with a volume or folder for each slot;
+ * - a service with `max_replicas_per_node: 1`, `per-node` or `drydock.share`.
  *
- * On a share, servers wait for each other anyway. But another replica would take over on another node, which cannot stop
- * an old container that `docker restart` revives.
+ * On a network share, a second server waits for the first anyway. The rule still applies there, so that no other
+ * replica takes over on another node. That node could not stop the old container if `docker restart` revived it.
  */
 
 import { shareOf } from "../../core/model/data/network-data.ts"

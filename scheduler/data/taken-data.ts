@@ -64,7 +64,8 @@ function takenFrom(before: ServiceSpec, after: ServiceSpec, context: Context): R
 
   return [...new Set([...had.keys(), ...has.keys()])].flatMap((Target) => {
     const [earlier, next] = [had.get(Target), has.get(Target)]
-    // A system path such as /dev/null has no data to lose, but it does count when it replaces a mount with data.
+    // A system path such as /dev/null has no data that could be lost. But mounting one in place of a volume does hide
+    // that volume's data.
     const old = earlier && isOpenToAll(earlier) ? undefined : earlier
     if (describe(old) === describe(next) || (!old && next && isOpenToAll(next))) return []
     const isStranded = old !== undefined && strands(old, [...has.values()], context)

@@ -65,7 +65,7 @@ function boundByHomes(reader: Reader, service: Service): ReadonlyArray<string> {
     return record.Fixed && own ? { record, known, own, ...binding } : []
   })
 
-  // A project's volumes are brought together without a word.
+  // A project needs no warning, because the gatherer moves its volumes to one node.
   const [first] = bindings
   const apart = bindings.find(({ record }) => record.Home !== first?.record.Home)
   if (first && apart && (first.isImplied || apart.isImplied)) {

@@ -114,8 +114,8 @@ export function whereabouts(reader: Reader, task: Task, question: Question = {})
 }
 
 /**
- * Where a replica's data is according to a slot label: on the node that has the label. A volume's home cannot say
- * that, because all replicas use the same volume name, each on its own host.
+ * Where a replica's data is according to a slot label: on the node that has the label. `drydock migrate` sets such
+ * labels for replicas that use the same volume name on different hosts, because a volume can have only one home.
  */
 function slotLabel(reader: Reader, { ServiceID, Slot }: Task): Rows {
   // Slot labels outlive their service, so they are ignored for a later service of that name that has no mounts.
@@ -169,7 +169,10 @@ function usedVolumes(reader: Reader, task: Task, { chosen = new Map() }: Questio
   }))
 }
 
-/** A database on a share returns to its node, because only there can it stop a container that `docker restart` revives. */
+/**
+ * A database on a network share prefers its last node. If `docker restart` revives its old container, only that node
+ * can stop it.
+ */
 function lastOnShare(reader: Reader, task: Task): Rows {
   const spec = policyOf(reader).guardsStackData ? mountingSpec(reader, task) : undefined
   const { mount } = (spec && serverOfService(spec)) ?? {}
@@ -207,8 +210,8 @@ function recordedNode(reader: Reader, task: Task): string | undefined {
   const isMember = spec && policyOf(reader).guardsStackData && serverOfService(spec)?.mount.folder !== undefined
   if (runsAlone(spec) || isMember) return uses.length > 0 ? home.Node : undefined
 
-  // Several replicas spread freely. But after `docker restart`, only a successor on the same node retires the old
-  // container.
+  // Replicas of other services may go to any node. The exception is a container that was stopped from outside, as by
+  // `docker restart`. It may be running again, and only a successor on the same node can stop it.
   const last = newestOf(reader.find("tasks", "slot", slotKey(task)).filter(hadContainer))
   return last?.Status.WasStopped && uses.some(({ isWritable }) => isWritable) ? last.NodeID : undefined
 }

@@ -36,8 +36,8 @@ export const isPaced = (reader: Reader, service: Service, task: Task): boolean =
   replicasToKeep(service) > 0 && serves(reader, task) && policyOf(reader).drainsKeepMajority
 
 /**
- * For how long an update leaves this task serving, because a drain has taken the replicas that its service can spare. A
- * replacement that has found no node is not waited for.
+ * How long an update has to wait before it stops this task. It waits while a drain has already stopped all the replicas
+ * that the service can spare, but not for a replacement that has found no node.
  */
 export function updateWait(tx: Transaction, service: Service, task: Task): Millis {
   if (!isPaced(tx, service, task)) return 0
@@ -53,15 +53,18 @@ export function updateWait(tx: Transaction, service: Service, task: Task): Milli
 }
 
 /**
- * Whether an evicted replica has to serve until its replacement does, because its service cannot spare it. That
- * replacement has reserved capacity, while the one for which a drain waits may have none.
+ * Whether an evicted replica has to serve until its replacement does, because its service cannot spare it. This wait is
+ * safe, because capacity is reserved for that replacement.
  */
 export const isEvictedStartFirst = (reader: Reader, service: Service, task: Task): boolean =>
   task.MakesWay !== undefined &&
   isPaced(reader, service, task) &&
   !new ReplicaCount(reader, service.ID).canSpare(reader, service, 1, task.NodeID)
 
-/** The slots of one service that serve, and those that may do so later. A surplus writer of some data never does. */
+/**
+ * Counts the slots of one service that serve, and those that may do so later. A replica that waits because another has
+ * the service's data is in neither count.
+ */
 export class ReplicaCount {
   readonly #serving = new Set<string>()
   /** The tasks that are meant to run, by the key of each slot that does not serve. */

@@ -1,14 +1,16 @@
 /*
- * Keeps tasks running on a drained node while their service could not spare them.
+ * Keeps tasks running on a drained node while their service cannot spare them.
  *
- * 1. A serving replica stops only if `replicasToKeep` others go on serving, on whichever nodes, or if no other can
- *    start while its node is drained (replacements.ts).
- * 2. Replicas that share a moving volume stop together, once no other replica is on its way.
- * 3. The wait ends after five minutes. All tasks of a node begin it together, so they count once for a drain.
- * 4. That time stands still while the service's volumes are being copied.
+ * 1. A serving replica stops only if `replicasToKeep` others go on serving, on any nodes. It also stops if no other
+ *    replica can start while its node is drained (replacements.ts), because waiting would not help.
+ * 2. Replicas that share a moving volume stop together, once no other replica is still starting.
+ * 3. The wait ends after five minutes. All tasks of a node begin it at the same time, so a drain waits five minutes in
+ *    all, and not for each task.
+ * 4. The time during which the service's volumes are being copied does not count.
  *
- * The restart supervisor and the volume mover stop the tasks, and call `ask` first. This loop runs before both. It keeps
- * the time in `Task.DrainWait`, so that a new leader continues, and tells them for which tasks to ask again.
+ * The restart supervisor and the volume mover stop the tasks, and call `ask` first. This loop runs before both, and
+ * tells them for which tasks to ask again. It stores the time in `Task.DrainWait`, so that a new leader continues the
+ * wait.
  */
 
 import type { Instant } from "../../core/instant.ts"

@@ -65,7 +65,10 @@ export function localFoldersOf(reader: Reader, task: Task): ReadonlyArray<LocalF
   })
 }
 
-/** The nodes that the project's other services give a folder: by using it, or else a folder that is linked with it. */
+/**
+ * The nodes on which the project's other services use a folder. A new folder is on none yet, so it goes to the nodes of
+ * the folders that a service mounts together with it.
+ */
 function nodesOfOthers(reader: Reader, own: Service, path: string, asking: Task): ReadonlySet<string> | undefined {
   const services = reader.find("services", "stack", stackNameOf(own.Spec) ?? "")
   const isNew = !Object.values(asking.Folders?.Answers[path] ?? {}).includes("filled")

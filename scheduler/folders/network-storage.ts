@@ -1,16 +1,17 @@
 /*
- * A node sees only its own containers. So the leader keeps a second server off a database on network storage: a host
- * folder that another node sees too, or a volume that mounts a share.
+ * Keeps a second server off a database on network storage. That is a host folder which another node sees too, or a
+ * volume that mounts a share. The leader has to do this, because a node sees only its own containers.
  *
  * 1. A server holds its data from its assignment until its node reports its end (`Task.Serves`).
  * 2. Meanwhile no other server of that data gets a node, whatever its service or project.
  * 3. While a database waits, so do the jobs of its project that write there.
- * 4. Silence proves nothing, so such a task is never orphaned by time. It outlasts its service, and so does the wait.
+ * 4. A silent node may still run the server. So its task is never orphaned after a timeout, and the wait goes on even
+ *    if its service is removed.
  * 5. Only the user ends the wait for a node that is down, with `node rm` or `volume use`.
  * 6. A stack's replicas that ran side by side before these rules applied to them do not wait for each other.
  *
- * A mount that is `per-node`, or a service with `drydock.share`, neither holds nor waits.
- * Servers that the leader does not know are in standalone-servers.ts.
+ * These rules do not apply to a mount that is `per-node`, or to a service with `drydock.share`. Servers that the leader
+ * does not know are in standalone-servers.ts.
  */
 
 import { compareFolders, type FolderFacts } from "../../core/model/data/folders.ts"
@@ -87,8 +88,8 @@ function sharedFacts(reader: Reader, task: Task, path: string): FolderFacts | un
     .find("tasks", "slot", slotKey(task))
     .flatMap(({ Folders }) => Object.values(Folders?.Facts?.[path] ?? {}))
   const others = [...watched, ...surveyed].filter((facts) => facts?.Storage === "network")
-  // Without facts from the task's own node, another's count: it may have gone silent before it reported the first
-  // files.
+  // If the task's own node has reported no facts, those of another node are used. Its own may have failed before it
+  // could report the first files.
   return own === undefined ? others[0] : others.find((facts) => compareFolders(own, facts) === "shared")
 }
 

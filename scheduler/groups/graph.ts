@@ -12,7 +12,9 @@ import { type Binding, bindingOf, recordsOf } from "../volumes/binding.ts"
 import { claimsOfService, claimsOfTask } from "../volumes/claims.ts"
 import type { LiveUser } from "../volumes/users.ts"
 
-/** A service, or one of its replicas if nothing but its own volumes ties that replica to a node. */
+/**
+ * A member of a group. It is a whole service, or a single replica if only that replica's own volumes tie it to a node.
+ */
 export interface Member {
   readonly service: Service
   readonly slot?: number | undefined
@@ -31,8 +33,8 @@ export type Reach = (tie: Tie) => boolean
 export const allTies: Reach = () => true
 
 /**
- * Follows firm ties, which gives the part of a group that moves as one. Readers and jobs without firm ties to other
- * services connect no parts, so they block no move.
+ * Follows firm ties, which gives the part of a group that moves as one. A reader or a job does not connect two parts,
+ * unless it has a firm tie to another service. So it prevents no move.
  */
 export const firmTies: Reach = ({ isFirm }) => isFirm
 
@@ -110,8 +112,8 @@ export class TieGraph {
   }
 
   /**
-   * The tie between a member and its volume. It is not firm for a member that only reads volumes, which can wait until
-   * they are on one node, unless it has firm ties to services that would wait with it.
+   * The tie between a member and its volume. It is firm if the member owns a volume. A mere reader can wait until its
+   * volumes are on one node, so its tie is firm only if other services would have to wait with it.
    */
   #volumeEdge(member: Member, to: Vertex): Edge {
     const isFirm = this.#usesOf(member).some(({ isOwner }) => isOwner) || this.tiesOf(member.service).some(firmTies)

@@ -146,7 +146,7 @@ export class NodeChoice {
 
   /** Whether all wanted tasks of a group fit on the node, once the tasks that they replace have stopped. */
   hasCapacity(info: NodeInfo, { wanted, alive }: GroupTasks): boolean {
-    // Only one task per replica counts, because of the two that a start-first update has in a slot, one stays.
+    // A start-first update has two tasks in a slot, but only one of them stays. So each replica counts once.
     const own = [...new Set(wanted.map(({ member }) => member))].flatMap((member) =>
       wanted.filter((entry) => entry.member === member).slice(-replicasOf(member.service.Spec)),
     )
@@ -176,8 +176,8 @@ const filesOn = ({ id }: NodeInfo, wanted: ReadonlyArray<Wanted>): number =>
   wanted.reduce((sum, entry) => sum + entry.filesOn(id), 0)
 
 /**
- * Whether a task is neither a job nor a check. Only such tasks' files rank first: jobs and checks need the folder that
- * their group uses, even if another node has more files.
+ * Whether a task is neither a job nor a check. The files of such tasks decide about the node. A job or a check has to
+ * use the same folder as its group, even if another node has more files.
  */
 const isServer = ({ member: { service } }: Wanted): boolean => !service.JobStatus && !isCheck(service.Spec)
 

@@ -216,8 +216,9 @@ function bring(turn: Turn, entry: Wanted, part: GroupTasks, info: NodeInfo): voi
   }
   if (awaitsSurvey(tx, task)) return
 
-  // A task waits for capacity that may never come only if a label has grouped it. Any other is placed like an ordinary
-  // task, and `why` reports the split.
+  // If the user has grouped a task with a label, it waits for capacity on the group's node, however long that takes.
+  // Any other task waits only if capacity is about to be freed. Otherwise it is placed elsewhere, and `why` reports the
+  // split.
   const mayWait = hasKey(turn, entry) || (choice.hasCapacity(info, part) && isAboutToFit(info, part))
   if ((passes || (mayWait && suits(info, request))) && !isKeptFrom(tx, task, info.id)) {
     if (task.NodeID !== info.id) change(tx, task, { NodeID: info.id })
@@ -236,8 +237,8 @@ const isAboutToFit = ({ id, node }: NodeInfo, { alive }: GroupTasks): boolean =>
   node?.Status.State === "unknown" || alive.some(({ nodeId }) => nodeId === id)
 
 /**
- * Marks a task as following its group. A shared port or folder moves only tasks with this mark, which were placed or
- * found beside their group, so adding a tie restarts nothing.
+ * Marks a task as following its group. A shared port or folder moves only marked tasks, and a task gets the mark only
+ * while it is beside its group. So adding a tie between two running services restarts nothing.
  */
 function noteTie(turn: Turn, entry: Wanted): void {
   const { task, home, data } = entry

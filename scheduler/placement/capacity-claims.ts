@@ -1,9 +1,10 @@
 /*
- * Finds out where a replica needs capacity that it does not hold. The first row that applies decides.
+ * Finds the replicas that need capacity on one particular node, and do not hold it yet. Such a need is a claim. The
+ * first row that applies decides.
  *
- * | the replica                        | claims capacity on                               | others make way   |
+ * | the replica                        | claims capacity on                           | may evict others  |
  * |------------------------------------|----------------------------------------------|-------------------|
- * | makes way for another              | the node that was found for it               | no                |
+ * | is being evicted                   | the node that was found for it               | no                |
  * | has volumes that are moving        | their target                                 | `isForcedToMove`  |
  * | must run where its data is         | that node, also for the spec of its update   | yes               |
  * | prefers the node with its data     | that node                                    | `needsItsNode`    |
@@ -48,15 +49,21 @@ export interface CapacityClaim {
   readonly request: Request
   /** Set if the capacity is for the task's replacement, which its update waits to create. */
   readonly isAsked?: boolean
-  /** Set if replicas without data make way. */
+  /** Set if replicas without data may be evicted for this claim. */
   readonly mayEvict?: boolean
-  /** Set if the replica's volumes are moving to this node. Its task gets no answer, because that is about their home. */
+  /**
+   * Set if the replica's volumes are moving to this node. The result is not written to its task, because that field
+   * describes the present home.
+   */
   readonly isMoveTarget?: boolean
   /** Set if the replica has no node of its own, and is to go to this one. */
   readonly isPromised?: boolean
 }
 
-/** The node that was found for a replica that makes way. Its task has it, or the one that it replaces. */
+/**
+ * The node that was found for an evicted replica. It is recorded in the evicted task, and also applies to that task's
+ * replacement.
+ */
 export function promisedNodeOf(reader: Reader, task: Task): string | undefined {
   if (mayBeAlive(task) || typeof task.Cause !== "object" || task.Cause.Type !== "rebalance") return task.MakesWay?.To
   return reader.find("tasks", "slot", slotKey(task)).find((other) => other.MakesWay && mayBeAlive(other))?.MakesWay?.To
@@ -72,7 +79,10 @@ export const lacksCapacity = (service: Service, task: Task): boolean =>
   isDesiredRunning(task) &&
   (task.Room.For === undefined ? !mayBeAlive(task) : hasRequestedCapacity(service, task))
 
-/** A quick test of whether a task may have a claim. Tasks whose volumes are moving are found through those. */
+/**
+ * A quick test of whether a task may have a claim. It misses tasks whose volumes are moving, which `claimsAmong` finds
+ * through those volumes.
+ */
 export function mayClaimCapacity(reader: Reader, nodes: NodeIndex, task: Task): boolean {
   if (task.Slot === undefined || task.JobIteration !== undefined) return false
   if (!isDesiredRunning(task) || isTerminal(task.Status.State)) return false
@@ -82,8 +92,8 @@ export function mayClaimCapacity(reader: Reader, nodes: NodeIndex, task: Task): 
 }
 
 /**
- * One function for each replica that returns its claim, in the order in which capacity is handed out. A claim is found
- * only in its turn, because the choice for a new volume depends on the capacity that is kept by then.
+ * The claims, in the order in which they get capacity. Each is a function that finds the claim when it is called,
+ * because the best node for a new volume depends on what has been reserved before.
  */
 export function* claimsAmong(
   reader: Reader,

@@ -25,7 +25,7 @@ interface Evictable {
   readonly next: Request
 }
 
-/** A task that makes way, and the node that has capacity for it. */
+/** A task to evict, and the node that has capacity for its replacement. */
 export interface Eviction extends Evictable {
   readonly to: NodeInfo
 }
@@ -49,7 +49,10 @@ export const isFreeToMove = (reader: Reader, service: Service): boolean =>
   !reader.find("tasks", "service", service.ID).some((task) => pinOf(reader, task)) &&
   companionsOf(reader, service).length === 0
 
-/** Whether a service's tasks may be replaced to make way. One that is never restarted runs once, like a job. */
+/**
+ * Whether a service's tasks may be evicted. A service that is never restarted runs only once, like a job, so it may
+ * not.
+ */
 const mayBeEvicted = (reader: Reader, service: Service): boolean =>
   service.Spec.TaskTemplate.RestartPolicy?.Condition !== "none" && !service.Hold && isFreeToMove(reader, service)
 
@@ -104,7 +107,7 @@ export function* findEvictions(
     if (count === 0) return pipeline.hasCapacity(home) ? yield* findNodesFor(search, nodeId, chosen, budget) : undefined
 
     for (const [at, candidate] of rest.entries()) {
-      // Of equal tasks, only the number matters.
+      // Tasks with the same request are interchangeable, so only one of them is tried in this position.
       if (candidate.request === rest[at - 1]?.request) continue
       staying.updateReservation(reader, candidate.task.ID, undefined)
       const found = yield* choose(home, [...chosen, candidate], rest.slice(at + 1), count - 1)

@@ -1,14 +1,15 @@
-// Some tasks have a node of their own, and are not ranked like the others. The first reason that applies decides:
+// Decides about the tasks that belong on one particular node, and so are not ranked like the others. The first reason
+// that applies decides:
 //
 // 1. A label pins the task's slot to a node. It waits for that node, however long that takes.
-// 2. Its volumes are on a node, or the outside expects its ports there (returning.ts).
+// 2. Its volumes are on a node, or a proxy or DNS record expects its ports there (returning.ts).
 // 3. Some nodes have more of the files that it bind-mounts than others.
-// 4. Room is kept for it on a node (reserved-capacity.ts).
+// 4. Capacity is reserved for it on a node (reserved-capacity.ts).
 // 5. A node has pulled its image for an update, a drain or a job.
 //
-// A database never gets a node on which another server has its directory. Its only replica waits there if that is the
-// node with its data, and any other goes to the best of the remaining nodes. Likewise, no task gets a node whose copy of
-// a volume is barred to it.
+// A database never gets a node on which another server uses its directory. If that is the node with its data, and it
+// has one replica, it waits. Otherwise it goes to the best of the remaining nodes. Likewise, no task gets a node whose
+// copy of a volume is barred to it.
 
 import type { Instant } from "../../core/instant.ts"
 import { specId, type Task } from "../../core/model/task.ts"
@@ -44,7 +45,7 @@ export type Destination =
   | { readonly type: "wait"; readonly reason?: string | undefined }
   | { readonly type: "anywhere" }
 
-/** What the placer knows of the nodes, and of the capacity that it keeps. */
+/** What the placer knows of the nodes, and of the reserved capacity. */
 interface Facts extends NodeFacts {
   readonly reserved: { claimOf(task: Task): CapacityClaim | undefined }
 }
@@ -112,7 +113,7 @@ function ownDestination(search: Search, facts: Facts, task: Task, isGroupUndecid
   if (pin) return pinnedNode(reader, nodes, task, pin)
   if (isGroupUndecided) return { type: "wait" }
 
-  // Room is kept only where the task fits once others have stopped.
+  // Capacity is reserved only where the task will fit once the evicted tasks have stopped, so this wait is short.
   const claim = facts.reserved.claimOf(task)
   const hasCapacity = claim !== undefined && new Pipeline(claim.request).passes(claim.info)
   if (claim?.mayEvict && claim.info.isOpen && !hasCapacity) return { type: "wait" }

@@ -62,12 +62,12 @@ interface Round extends Search {
  * nothing. Tasks with the same spec form a group, for which the nodes are ranked only once.
  *
  * A pending task is in one of these states. A round takes them in this order, while the capacity of replicas with data is
- * kept for them (reserved-capacity.ts).
+ * reserved for them (reserved-capacity.ts).
  *
  * | state       | the task                                            | is looked at                |
  * |-------------|-----------------------------------------------------|-----------------------------|
  * | preassigned | came with its node, as those of global services do  | when that node changes      |
- * | returning   | may have a node of its own, and may be held for it  | see own-node.ts             |
+ * | own node    | may have a node of its own, and may be held for it  | see own-node.ts             |
  * | refused     | is in a group that fitted nowhere                   | on the nodes that changed   |
  * | untried     | is in a group that has a new member                 | on all nodes                |
  * | delayed     | is in a group that waits for nodes to register      | as untried, once that ends  |

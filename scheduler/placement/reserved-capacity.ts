@@ -1,13 +1,15 @@
 /*
- * Keeps the reservations and host ports of a replica with data on its node, while it does not hold them itself.
+ * Reserves capacity for a replica with data on its node, while it has no running task there. Suppose that a database
+ * restarts, and a web replica is pending. Without this, the web replica could take the database's memory, and the
+ * database could run nowhere.
  *
- * 1. Room is kept for each claim that fits beside the tasks that stay on the node. Replicas that have last run there
- *    come first.
- * 2. If the replica can run nowhere else, replicas without data make way for it (eviction.ts).
- * 3. If that is not enough either, nothing is kept. The task gets the answer "lacking", on which its volumes move or its
- *    update fails.
+ * 1. Capacity is reserved for each claim that fits beside the tasks that stay on the node. Replicas that have last run
+ *    there come first.
+ * 2. If the claim does not fit, and the replica can run nowhere else, replicas without data are evicted (eviction.ts).
+ * 3. If evictions would not free enough either, nothing is reserved. The result is `lacking`: the task's volumes then
+ *    move to a larger node, or its update fails if they cannot move.
  *
- * All of it follows from the store, so a new leader keeps the same capacity. capacity-claims.ts says who has a claim.
+ * All of it follows from the store, so a new leader reserves the same. capacity-claims.ts says who has a claim.
  */
 
 import type { Instant } from "../../core/instant.ts"
@@ -40,13 +42,15 @@ export class ReservedCapacity {
   readonly #onFreed: (info: NodeInfo) => void
   /** The IDs of the tasks that may have a claim. */
   readonly #claimants = new Set<string>()
-  /** The claims for which capacity is kept, by the key of their reservation. They are reserved only during a round. */
+  /**
+   * The claims that have got capacity, by the key of their reservation. They are in the node index only during a round.
+   */
   #kept = new Map<string, CapacityClaim>()
-  /** The IDs of the nodes on which somebody has a claim, whether or not capacity is kept for it. */
+  /** The IDs of the nodes on which any replica has a claim, whether or not that has got capacity. */
   #claimedNodes = new Set<string>()
   #isOutdated = true
 
-  /** `onFreed` is called for a node on which capacity is no longer kept. */
+  /** `onFreed` is called for a node on which a reservation has ended. */
   constructor(facts: NodeFacts, onFreed: (info: NodeInfo) => void) {
     this.#facts = facts
     this.#onFreed = onFreed
@@ -64,7 +68,10 @@ export class ReservedCapacity {
     this.#isOutdated ||= table === "nodes" || table === "services" || table === "volumes"
   }
 
-  /** Reserves the kept capacity for a round of placement. `hasFreed` says that a task has ended on some node. */
+  /**
+   * Adds the reservations to the node index, for one round of placement. `hasFreed` says that a task has ended on some
+   * node.
+   */
   *reserve(reader: Reader, now: Instant, hasFreed: boolean): Work<CapacityDecisions> {
     const isDue = this.#isOutdated || (hasFreed && this.#claimedNodes.size > 0)
     this.#isOutdated = false
@@ -80,7 +87,10 @@ export class ReservedCapacity {
     return decisions
   }
 
-  /** Ends the round. Others who read the nodes would count a replica's own capacity against it. */
+  /**
+   * Takes the reservations out of the node index again. Other readers of the index would otherwise conclude that a
+   * replica does not fit on its node, because of its own reservation.
+   */
   release(reader: Reader): void {
     for (const key of this.#kept.keys()) this.#facts.nodes.updateReservation(reader, key, undefined)
   }
@@ -89,7 +99,10 @@ export class ReservedCapacity {
     return this.#kept.size === 0 ? undefined : this.#kept.get(keyOf(task))
   }
 
-  /** Frees a task's own capacity, so that it can be placed there. Returns a function that keeps it again, unless it was. */
+  /**
+   * Lifts a task's own reservation, so that the task can be placed on that node. Call the returned function afterwards:
+   * it restores the reservation if the task was not placed.
+   */
   lend(reader: Reader, taskId: string): () => void {
     const task = this.#kept.size === 0 ? undefined : reader.get("tasks", taskId)
     const claim = task && this.claimOf(task)
@@ -141,7 +154,7 @@ export class ReservedCapacity {
       } else crowded.push(claim)
     }
 
-    // Others make way only now, so that they do not go where capacity is kept.
+    // Evictions are planned last, so that no evicted replica is sent to capacity that is reserved for another.
     for (const claim of crowded) {
       const staying = indexes.get(claim.info)
       const search = staying && claim.mayEvict && this.#findEvictions(reader, now, staying, claim)
@@ -195,7 +208,7 @@ function* reserveIfFits(staying: NodeIndex, { task, info: { id }, request }: Cap
   return true
 }
 
-/** Tries a claim in the place of the task that its update would stop. That task counts again if the attempt fails. */
+/** Tries a claim as if the task that its update would stop were gone. If the attempt fails, that task counts again. */
 function* withoutOwnTask<A>(
   reader: Reader,
   staying: NodeIndex,

@@ -93,8 +93,9 @@ export class Scheduler implements ControlLoop {
   }
 
   /**
-   * Gives a task its node. If that would start a writer without its data, a real manager leaves only this task pending.
-   * It is placed again in the next round, which the failure itself must not cause.
+   * Gives a task its node. If that would start a writer without its data, an assertion fails, and a real manager leaves
+   * only this task pending. The task is tried again in the next round. The failure does not start a round itself, or
+   * the leader would loop.
    */
   #assign(tx: Transaction, task: Task, placed: Placed, status: TaskStatus): void {
     if (startsOnItsCopy(tx, task, placed.nodeId)) noteServedData(tx, tx.update("tasks", withNode(task, placed, status)))
@@ -107,7 +108,7 @@ export class Scheduler implements ControlLoop {
   }
 }
 
-/** Writes the answers about capacity, and starts the moves of the tasks that make way. */
+/** Writes the result of each claim to its task, and starts the evictions. */
 function recordCapacityDecisions(tx: Transaction, { answers, evictions }: Decisions): void {
   for (const { taskId, answer: Answer } of answers) {
     const task = tx.get("tasks", taskId)
@@ -120,7 +121,10 @@ function recordCapacityDecisions(tx: Transaction, { answers, evictions }: Decisi
   }
 }
 
-/** Whether a placement of this very round rules out the node: that of another server, or of a writer of its folder. */
+/**
+ * Whether an earlier placement of the same round rules out this node. It may have put another server on the task's
+ * directory, or a writer of the task's folder on another node.
+ */
 const isOvertaken = (tx: Transaction, task: Task, nodeId: string): boolean =>
   holderAgainst(tx, task, nodeId) !== undefined ||
   conflictsByNode(tx, task).has(nodeId) ||

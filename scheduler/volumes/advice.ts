@@ -71,13 +71,13 @@ export function missingAdvice(reader: Reader, record: VolumeRecord): string {
 
 export const orEmpty = ", or add --empty to start without data"
 
-/** Advice for a service that needs another's volume, and whose constraints exclude its home. */
+/** Advice for a service that mounts another service's volume, and whose constraints exclude the volume's home. */
 export const excludedHomeAdvice = ({ ID }: VolumeRecord): string =>
   `change them, or run 'drydock volume move ${shellWord(ID)} NODE'. If the service is to have its own copy, give it the label ${volumeLabel}=per-node`
 
 /**
- * Advice for a home that is down. The node usually comes back, so a command that would give up writes is named only
- * for a volume that nobody has asked to protect, and only with its condition.
+ * Advice for a home that is down. Such a node usually comes back, and choosing an older copy would lose writes. So the
+ * advice names that command only if the protection is implied, and says when to use it.
  */
 export function downAdvice(reader: Reader, record: VolumeRecord): string {
   const [newest] = candidatesOf(reader, record)
@@ -88,7 +88,10 @@ export function downAdvice(reader: Reader, record: VolumeRecord): string {
     : copy
 }
 
-/** The way out for whoever did not ask for a volume's protection, and prefers a failover. A database does not. */
+/**
+ * Advice to fail over with `per-node`. It is given only if the protection is implied, because a user who has set a
+ * label has chosen to wait. It is never given for a database, which would start empty.
+ */
 export function optOutAdvice(reader: Reader, record: VolumeRecord): string {
   const { isImplied } = bindingOf(reader, record)
   const isDatabase = liveUsers(reader, record).some(

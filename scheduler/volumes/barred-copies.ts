@@ -17,9 +17,10 @@ import { userOf } from "./starts.ts"
 import type { LiveUser } from "./users.ts"
 
 /**
- * The nodes on which a task must not start, by ID, each with the reason. A single task gets no copy that a move has left
- * behind, and a writer that runs apart from the home gets only its own. Replicas that take any node's copy stay out of
- * the way of a move.
+ * The nodes on which a task must not start, by ID, each with the reason.
+ * - A single task must not start on the outdated copy that a move has left behind.
+ * - A writer that has its own copy on another node than the home may start only there.
+ * - No writer may start on the target of a move, or on its source during the last pass.
  */
 export function barredNodes(reader: Reader, task: Task): ReadonlyMap<string, string> {
   const barred = new Map<string, string>()
@@ -51,7 +52,10 @@ interface OwnCopy {
   readonly path: string
 }
 
-/** Names a task's own copy, and what the user can do. `volume`: another of its volumes, whose home is elsewhere. */
+/**
+ * A message that names a task's own copy, and says what the user can do. `volume` is another of the task's volumes,
+ * whose home is on a different node.
+ */
 export function ownCopyAdvice(reader: Reader, task: Task, { record, nodeId, path }: OwnCopy, volume?: string): string {
   const node = reader.get("nodes", nodeId) && nodeArgument(reader, nodeId)
   const isUnowned = bindingOf(reader, record).owners.length === 0
@@ -82,7 +86,10 @@ export function ownCopiesOf(reader: Reader, task: Task): ReadonlyArray<OwnCopy> 
   })
 }
 
-/** The tasks on a node of an owner's other replicas, which mount the volume's name without being bound to its home. */
+/**
+ * The other replicas of an owner that run on this node. They mount a volume of the same name, but only the owner's slot
+ * is bound to its home.
+ */
 export const furtherReplicasOn = (
   reader: Reader,
   { service, claim, slot }: LiveUser,

@@ -95,8 +95,8 @@ export function mayHaveClaims(reader: Reader, task: Task): boolean {
 }
 
 /**
- * A task's claims on recorded volumes that its spec does not name: anonymous volumes and written project paths. None is
- * shared, because all replicas run at the home of a written path, as all tasks of a job run at the home of its volume.
+ * A task's claims on recorded volumes that its spec does not name: anonymous volumes and written project paths. These
+ * claims are never shared, because all replicas run at the home of a written path.
  */
 function keptClaims(reader: Reader, service: Service, spec: TaskSpec, slot: number): ReadonlyArray<Claim> {
   if (!mayKeepVolumes(reader, service)) return none
@@ -139,7 +139,8 @@ function claimsOf(owner: Owner, version: Version, slot: number): ReadonlyArray<C
     const source = mount.Source ?? ""
     const nameIn = (inSlot: number, place = "a") => expandName(source, owner, version, inSlot, place)
     const kind = source.includes("{{") ? templateKind(mount, nameIn) : "fixed"
-    // Only replicated services have stable slots, and so volumes for each. All tasks of a job run at the one home.
+    // Only a replicated service can have a volume for each replica, because only its slots are stable. All tasks of a
+    // job run at one home.
     const name = kind === "fixed" || (kind === "per slot" && mode === "replicated") ? nameIn(slot) : undefined
     const isShared = mode === "replicated" ? kind === "fixed" && replicasOf(owner.Spec) > 1 : mode !== "replicated-job"
     // An invalid name gives no claim. The engine will refuse it, and report why.

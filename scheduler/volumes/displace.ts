@@ -41,12 +41,14 @@ export function displaceTasks(turn: CycleInput, starts: DelayedStarts, record: V
   const { bound, isImplied } = bindingOf(turn.tx, record)
   for (const user of bound) {
     for (const task of user.tasks) {
-      // Nobody has asked for an implied volume's protection, so it restarts nothing that has never been at its home.
+      // Implied protection must not restart services unasked. So a task that runs elsewhere is left alone, unless its
+      // service has run at the home before.
       if (isImplied && !user.user.AtHome && task.NodeID !== record.Home) continue
       const cause = hasNode(task) && isDesiredRunning(task) && causeToStop(turn, record, user, task)
       if (cause) replace(turn, starts, user.service, task, cause)
     }
-    // The last pass needs the copy for itself, also against the replicas that only happen to run on it.
+    // No container may write during the last pass of a move. That includes the owner's other replicas, if they happen
+    // to run on the source.
     for (const task of Move && !isBeforeStop(Move) ? furtherReplicasOn(turn.tx, user, Move.From) : [])
       replace(turn, starts, user.service, task, leaving(turn.tx, record, task))
   }

@@ -12,8 +12,8 @@ import { hasStarted } from "./starts.ts"
 import { acceptsNode, liveUsers, nodesUsedBy, protects } from "./users.ts"
 
 /**
- * The node to which the owners of an implied volume would have returned without protection. A home that only another
- * service uses, and that does not suit them, is not theirs.
+ * The node on which the owners of an implied volume would have started again if it had no protection. The recorded home
+ * does not count if only another service has used it, and the owners' constraints exclude it.
  */
 function lastPlace(tx: Transaction, record: VolumeRecord, { owners }: Binding): string | undefined {
   const [own] = owners.flatMap((owner) => nodesUsedBy(tx, owner))
@@ -39,8 +39,8 @@ export function fixHome(
   const { Surveyed } = record
   const Copies = copiesToChooseFrom(tx, record)
   const isNew = Surveyed && record.Home === undefined && Copies.length === 0
-  // Users with their own label decide, since one that is bound only by another's may have started earlier, on an empty
-  // volume.
+  // The services that have a label themselves choose the home. A service that is bound only through another's label may
+  // have started earlier, on an empty volume elsewhere.
   const labelled = owners.filter(({ claim }) => binding.isImplied || protects(claim.label ?? defaultPolicy(tx)))
   const mayReplicasChoose = isNew && areOwnersHeld(binding)
   const deciding = (isNew || labelled.length === 0 ? bound : labelled).filter(
@@ -48,7 +48,8 @@ export function fixHome(
   )
   const running = deciding.flatMap(({ tasks }) => tasks).filter((task) => isDesiredRunning(task) && mayBeAlive(task))
   const [place, ...otherPlaces] = new Set(running.map(({ NodeID = "" }) => NodeID))
-  // Only a foreign copy qualifies, because kept and diverged copies are known to be outdated.
+  // The only copy becomes the home only if it is foreign, which means that it never was the home. Kept and diverged
+  // copies are former homes, and so are outdated.
   const only = Surveyed && Copies.length === 1 && Copies[0]?.Kind === "foreign" ? Copies[0].Node : undefined
   const home = place ?? (binding.isImplied ? lastPlace(tx, record, binding) : undefined) ?? only
   if (home === undefined || otherPlaces.length > 0 || !tx.get("nodes", home)) return record
@@ -59,7 +60,8 @@ export function fixHome(
 
   // Services that already run on the volume together may keep doing so, and do not count as later writers.
   const sharers = bound.filter((user) => user.tasks.some((task) => task.NodeID === home && hasStarted(task)))
-  // The owners count as having been there, so that they follow a home that is chosen before their next start.
+  // `AtHome` is set now for the services that last ran on this node, without waiting for their next start. If the user
+  // chooses another home before then, they have to follow it.
   const Users = record.Users.map(
     (user): VolumeUser => ({
       ...user,

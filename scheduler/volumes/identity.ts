@@ -24,8 +24,9 @@ export const unprotected = {
 } as const
 
 /**
- * Notes whether a volume's protection is implied. When a label takes over, the writers that have shared the volume so
- * far may go on doing so. A new generation makes the home list the standalone ones again.
+ * Records whether a volume's protection is implied. A label is stricter, and makes a second writer wait. So when a
+ * label is added, the writers that already share the volume are allowed to go on. The new generation makes the home
+ * report the standalone containers among them again.
  */
 export function noteKindOfBinding(tx: Transaction, record: VolumeRecord, { bound, isImplied }: Binding): VolumeRecord {
   const { ID, Fixed, Home, Epoch, WasImplied, Move, Missing } = record
@@ -52,7 +53,8 @@ export function noteKindOfBinding(tx: Transaction, record: VolumeRecord, { bound
 export function giveIdentity({ tx, random }: Pick<CycleInput, "tx" | "random">, record: VolumeRecord): VolumeRecord {
   const { ID, Fixed, Epoch, Generation = 0, Missing, NewBy, Move } = record
   if (!Fixed || expectedCopy(record) !== undefined || (Move && !isBeforeStop(Move))) return record
-  // A missing volume adopts nothing, because whatever appears in its place is not the data.
+  // The home normally marks whichever volume has this name. It must not if the data is missing, because a volume that
+  // appears in its place is a different one.
   const Adopts = Missing && !NewBy ? undefined : "any"
   return changeVolume(tx, ID, { Identity: { ID: newId(random), Epoch, Adopts }, Generation: Generation + 1 })
 }

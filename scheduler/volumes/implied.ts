@@ -38,7 +38,7 @@ interface Parties {
   readonly owners: ReadonlyArray<LiveUser>
 }
 
-/** Whom a volume without a policy binds. Undefined if it is not protected. */
+/** The services that must run at the home of a volume without a policy. Undefined if the volume is not protected. */
 export function impliedBinding(
   reader: Reader,
   record: VolumeRecord,
@@ -60,10 +60,15 @@ export function impliedBinding(
       (hasOwnCopy(reader, record, place, writer) || !fitTogether(reader, record, [...members, writer])),
   )
 
-  /** Whether a reader or a job cannot run at the home, and has run on another copy or has a writer beside it. */
+  /**
+   * Whether a user is free to run on another node than the home. A writer is if it cannot join the owners. A reader or
+   * a job is only if it cannot run at the home, and either has used another copy before, or can run beside a writer
+   * that has one. For example, the backup job of a standby stays with the standby.
+   */
   function keepsOwnCopy(user: LiveUser): boolean {
     if (writers.includes(user) || isAtHome(record, user)) return apart.includes(user)
-    // A removed node suits everybody, who then waits for the user to say where the data is.
+    // If the home has been removed from the swarm, there are no constraints to check. Every service stays bound to it,
+    // and waits until the user runs `volume use`.
     const node = reader.get("nodes", place ?? "")
     const canJoin =
       (node ? acceptsNode(user.service, node) : place !== undefined || acceptOneNode(reader, [...members, user])) &&
@@ -73,21 +78,25 @@ export function impliedBinding(
     return hasOwnCopy(reader, record, place, user) || apart.some((writer) => acceptOneNode(reader, [writer, user]))
   }
 
-  // An owner without replicas decides about moves only if no other does.
+  // An owner that is scaled to 0 does not limit where the volume may move, unless all owners are.
   const present = members.filter(({ service }) => replicasOf(service.Spec) > 0)
   const owners = present.length > 0 ? present : members
   return { bound: willing.filter((user) => !keepsOwnCopy(user)), owners }
 }
 
-/** Whether an owner has grown into replicas that slot labels keep with a copy each, as it does in a migration. */
+/**
+ * Whether an owner now has several replicas, each of which a node's slot label pins to its own copy. `drydock migrate`
+ * sets such labels.
+ */
 const hasCopyPerSlot = (reader: Reader, { claim, slot, service }: LiveUser): boolean =>
   claim.isShared && slot !== undefined && reader.find("nodes", "slot", slotLabelPrefix + service.Spec.Name).length > 0
 
 const isAtHome = ({ Fixed }: VolumeRecord, { user }: LiveUser): boolean => Fixed === true && user.AtHome === true
 
 /**
- * The owners of a volume that has no home yet: all writers if they are on one node or can go to one, and otherwise the
- * first writer. Of those that start together, or have used the volume without protection, a database is the first.
+ * The owners of a volume that has no home yet. These are all its writers if they run on one node, or if some node could
+ * run them all. Otherwise it is the first writer alone. Among writers that are otherwise equal, a database is the
+ * first.
  */
 function firstOwners(reader: Reader, record: VolumeRecord, writers: ReadonlyArray<LiveUser>): ReadonlyArray<LiveUser> {
   function haveOnePlace(users: ReadonlyArray<LiveUser>): boolean {
@@ -96,8 +105,8 @@ function firstOwners(reader: Reader, record: VolumeRecord, writers: ReadonlyArra
   }
   if (haveOnePlace(writers)) return writers
 
-  // The volume gets its home from the owner's task. So one that is stopped, or finds no node, must not delay the
-  // protection of another writer's data.
+  // The volume gets its home only when the owner's task gets a node. So a writer that is stopped, or has never run,
+  // ranks behind one that is writing: as the owner, it would leave that one's data unprotected.
   const servers = serversAmong(writers)
   const rank = (writer: LiveUser): ReadonlyArray<number> =>
     [
@@ -139,7 +148,8 @@ function hasOwnCopy(reader: Reader, record: VolumeRecord, place: string | undefi
   if (isApart(record, user)) return true
   return nodesUsedBy(reader, user).some((nodeId) => {
     const { Kind, Age } = copyOn(record, nodeId) ?? {}
-    // A copy with an age has a mark, so it has been the volume's data. It is a user's own only if that has written to it.
+    // A copy with an age has been the home before. A reader or a job that last ran there has merely stayed behind, so
+    // only a writer can call it its own.
     return nodeId !== place && Kind !== "kept" && (Age === undefined || isLastingWriter(user))
   })
 }
@@ -152,14 +162,17 @@ const otherHomesOf = (reader: Reader, { ID }: VolumeRecord, { user, service }: L
     return (isOwn && other.Home) || []
   })
 
-/** The writers that can own a volume. A one-shot can only until it has finished, and not beside another writer. */
+/**
+ * The writers that can own a volume. A service that runs once, such as one that sets permissions, can own it only until
+ * it has finished, and only if there is no long-running writer.
+ */
 function withoutOneShots(reader: Reader, writers: ReadonlyArray<LiveUser>): ReadonlyArray<LiveUser> {
   const unfinished = writers.filter((writer) => !hasFinished(reader, writer))
   const lasting = unfinished.filter((one) => isLongRunning(one) || serverOfService(one.service.Spec)?.isCertain)
   return lasting.length > 0 ? lasting : unfinished
 }
 
-/** Whether a user writes to the volume, and is neither a job with a home nor a check. */
+/** Whether a user writes to the volume, and is neither a replicated job nor a check. */
 const isLastingWriter = ({ claim, service }: LiveUser): boolean =>
   claim.isWritable && modeOf(service.Spec) !== "replicated-job" && !isCheck(service.Spec)
 
@@ -171,7 +184,8 @@ function sharesHostPort(users: ReadonlyArray<LiveUser>): boolean {
 /** Whether some node could run these writers at the same time, if it were empty. */
 export function fitTogether(reader: Reader, record: VolumeRecord, writers: ReadonlyArray<LiveUser>): boolean {
   if (writers.length <= 1) return true
-  // A new volume does not tie services whose data is on different nodes already.
+  // Two services whose other volumes are on different nodes cannot run together. A new volume that both mount does not
+  // change that.
   const homes = record.Fixed && !record.NewBy ? [] : writers.flatMap((writer) => otherHomesOf(reader, record, writer))
   if (sharesHostPort(writers) || new Set(homes).size > 1) return false
 

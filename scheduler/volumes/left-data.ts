@@ -43,8 +43,9 @@ export function leftDataAdvice(volume: string, dataOn: string | undefined, node:
 }
 
 /**
- * The warnings about a service that reads or writes another copy of an implied volume, because it cannot run at the
- * home. There is none if the constraints of both keep them off each other's node, so that each is to have its own.
+ * The warnings about a service that cannot run at the home of an implied volume, and therefore uses another copy. There
+ * is no warning if its constraints exclude the home and the owner's exclude its node, because the user then wants
+ * separate copies.
  */
 export function apartFromHome(reader: Reader, service: Service): ReadonlyArray<DataWarning> {
   return reader.find("volumes", "service", service.Spec.Name).flatMap((record) => {

@@ -74,8 +74,9 @@ export const compareAges = (a: CopyAge | undefined, b: CopyAge | undefined): num
   (a?.Generation ?? 0) - (b?.Generation ?? 0) || (a?.Revision ?? 0) - (b?.Revision ?? 0)
 
 /**
- * The copies that may be the data of a volume without a home. For an implied volume, a copy without a mark does not
- * count on a node that its owners cannot use. Nor does it among several, if another service has caused it there.
+ * The copies that may be the data of a volume without a home. If the protection is implied, two kinds of unmarked copy
+ * are left out: those on nodes that the owners' constraints exclude, and, if several remain, those on nodes where
+ * another service has mounted the volume. A global log shipper, for example, leaves one on every node.
  */
 export function copiesToChooseFrom(reader: Reader, record: VolumeRecord): ReadonlyArray<VolumeCopy> {
   const { owners, isImplied } = bindingOf(reader, record)

@@ -12,8 +12,8 @@ import { hostOf } from "./records.ts"
 import { acceptsNode, isSingleWriter, type LiveUser, liveUsers, serversAmong } from "./users.ts"
 
 /**
- * The only node on which a user may start although the volume does not bind it: that on which it has written. Undefined
- * unless it is a database or a single writer.
+ * The node of a user's own copy, which is the node on which it has written. The user may start only there, although it
+ * is not bound to the home. Undefined unless it is a database or a single writer.
  */
 export function ownCopyOf(
   reader: Reader,
@@ -31,7 +31,8 @@ export function ownCopyOf(
   const written = user.HasRun ? user.Node : undefined
   const own = isServer ? (user.OwnCopy ?? written) : (written ?? user.OwnCopy)
   if (own !== undefined) {
-    // Constraints that allow the home instead of that node tell an application to join the owner.
+    // If an application's constraints now exclude its own node and allow the home, the user wants it to join the owner.
+    // A database never leaves its copy in this way.
     const isSentHome = !isServer && reader.get("nodes", own) !== undefined && !accepts(own) && accepts(Home)
     return isSentHome ? Home : own
   }

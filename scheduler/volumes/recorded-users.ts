@@ -41,7 +41,8 @@ export function currentUsers(
   binding: Binding,
 ): ReadonlyArray<VolumeUser> {
   const { ID: name, Home } = record
-  // The users that have given up the protection have to show that until a move or a recovery lets it end.
+  // A change to `per-node` cannot end the protection during a move or a recovery. Until then the users keep their old
+  // labels in the record, so that the change is still noticed afterwards.
   const isEnding = record.Fixed && binding.policy === "per-node"
   return record.Users.map((user) => {
     const one = isEnding ? undefined : live.find((other) => other.user === user)
@@ -56,15 +57,15 @@ export function currentUsers(
     const spec = serviceNamed(tx, user.Service)?.Spec
     const known = isMistaken ? { ...seen, DataOn: undefined } : seen
     const present = spec ? { ...known, Target: writtenTarget(spec, name) } : known
-    // A user's node follows the home, because the data has moved even if the service has not started since.
+    // After a move, the service's data is at the new home, even if the service has not started there yet.
     return record.Fixed && present.AtHome && present.Node ? { ...present, Node: Home } : present
   })
 }
 
 /**
- * Whether a writer with its own copy is reported as missing the data at the home, although it cannot run beside the
- * owners. That is noted when it first starts on an unprotected volume. The report's advice would take the owners off
- * their data.
+ * Whether a writer's record says that its data is at the home, although it has its own copy and cannot run beside the
+ * owners. That happens if it first started before the volume was protected. The warning has to be dropped, because
+ * following its advice would take the owners off their data.
  */
 const isSentToOwnersCopy = (reader: Reader, record: VolumeRecord, writer: LiveUser, { owners }: Binding): boolean =>
   writer.user.DataOn === record.Home && isApart(record, writer) && !fitTogether(reader, record, [...owners, writer])
@@ -73,8 +74,8 @@ export const taskAtHome = ({ Home }: VolumeRecord, { tasks }: LiveUser): Task | 
   tasks.find((task) => task.NodeID === Home)
 
 /**
- * Whether a user's present slot keeps the data if its service is scaled up. Undefined leaves the recorded slot as it
- * is, and false forgets it.
+ * Whether to record a user's present slot as the one that keeps the data if the service is scaled up. True records it,
+ * false forgets the recorded slot, and undefined changes nothing.
  */
 function keepsData(
   { Policy }: VolumeRecord,

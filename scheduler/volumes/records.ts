@@ -143,7 +143,7 @@ export function nextGeneration(
   const expected = expectedCopy(record)
   if (expected === undefined) return {}
   const { id: ID, generation } = expected.mark
-  // A copy that has not been marked yet cannot be recognized as the volume's own.
+  // Without a mark, the node could not recognize its copy later.
   const isUnmarked = Adopts === "own" && record.Identity?.Adopts === "any"
   return { Identity: { ID, Epoch, Revision, Adopts: isUnmarked ? "any" : Adopts }, Generation: generation + 1 }
 }

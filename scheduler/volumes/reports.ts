@@ -59,7 +59,8 @@ function applyCopyLook(tx: Transaction, record: VolumeRecord, nodeId: string, { 
 export function removeCopy(tx: Transaction, record: VolumeRecord, nodeId: string, wasUnused: boolean): void {
   const { ID, Home, Copies, Move, Fixed, Unconfirmed, NewBy } = record
   if (nodeId !== Home) {
-    // As at the home, a prune is no wish to start empty, so a service that exists keeps to its node.
+    // A prune does not mean that the user wants to start empty. So a service that still exists stays bound to this
+    // node, and waits.
     const keeping = wasUnused ? [] : liveUsers(tx, record).map(({ user }) => user.Service)
     const Users = forgetNode(record.Users, nodeId).map((user) =>
       user.OwnCopy === nodeId && !keeping.includes(user.Service) ? { ...user, OwnCopy: undefined } : user,
@@ -68,19 +69,22 @@ export function removeCopy(tx: Transaction, record: VolumeRecord, nodeId: string
       changeVolume(tx, ID, { Vacated: [...new Set(record.Vacated).add(nodeId)].slice(-copies_max) })
     // The doubt may have been about this copy, so it is cleared and the nodes are queried again.
     const rest = changeVolume(tx, ID, { Copies: withoutCopy(Copies, nodeId), Users, Doubt: undefined })
-    // An empty home was kept only because of the other copies.
+    // The empty home only kept tasks off the outdated copies. Now that the last of them is gone, and no service uses
+    // the volume, the home is dropped too.
     if (NewBy === "user" && rest.Copies.length === 0 && !rest.Import && liveUsers(tx, rest).length === 0)
       changeVolume(tx, ID, { ...noHome(rest), Policy: rest.Policy && "per-node", Vacated: undefined })
     return
   }
-  // A new `Since` withdraws the order that the report was for.
+  // The ID of the node's order depends on `Since`. Changing it makes sure that a repeated report of this removal is
+  // ignored.
   const renewed = changeVolume(tx, ID, { Since: tx.timestamp, Doubt: undefined })
   // The volume does not count as removed while a move installs it, or after the cluster's recovery: its data may be
   // under another name or on another node. The next start of a task finds out.
   if (Move?.State === "installing" || Unconfirmed) return
   endMove(tx, renewed, { Result: "failed", Error: `${ID} was removed on ${hostOf(tx, nodeId)}` })
   const hasUsers = liveUsers(tx, record).length > 0
-  // Whoever removes another volume of that name may be about to put the right one there.
+  // If the removed volume was not the expected one, the user may be about to put the right one in its place. The data
+  // then counts as missing, and not as deleted.
   const isUnwanted = !hasUsers || (wasUnused && !record.Replaced)
   const isProtected = Fixed && bindingOf(tx, record).policy !== "per-node"
   // A prune also removes the volume of a stopped service. That is no wish to start empty, so the volume counts as
@@ -134,8 +138,8 @@ function applyLook(tx: Transaction, record: VolumeRecord, report: VolumeReport, 
   const verdict = judgeReport(record, report)
   if (verdict === "superseded") return void unconfirmHome(tx, ID)
   changeVolume(tx, ID, { NewBy: undefined })
-  // The node knows that its disk has lost a revision that the managers may never have seen, so the record is raised
-  // above it.
+  // The node has found that its disk is older than a revision that it once wrote. The managers may never have heard of
+  // that revision, so the record's is raised above the disk's, and the disk counts as outdated.
   if (report.isOlder && Identity) {
     const Revision = Math.max(Identity.Revision ?? 0, (ageOf(mark)?.Revision ?? 0) + 1)
     changeVolume(tx, ID, { Identity: { ...Identity, Revision } })
@@ -147,8 +151,9 @@ function applyLook(tx: Transaction, record: VolumeRecord, report: VolumeReport, 
   if (Identity && mark === undefined) identity = { ...Identity, Adopts: "any", CreatedAt: report.createdAt }
   else if (Identity && verdict === "current") {
     const Revision = Math.max(Identity.Revision ?? 0, ageOf(mark)?.Revision ?? 0) || undefined
-    // A query can see the new mark before the guard has listed the other writers. If that ended the adoption, the guard
-    // would take them for containers that have always shared the volume.
+    // The answer to a query can show the new mark before the guard has listed the containers that share the volume. The
+    // adoption has to last until it has. Otherwise a container that starts later would count as one that has always
+    // shared the volume.
     const awaitsGuard = isAnswer && Identity.Adopts !== undefined && record.Sharers === undefined
     identity = { ...Identity, Adopts: awaitsGuard ? "own" : undefined, Revision, CreatedAt: undefined }
   }
@@ -165,8 +170,9 @@ function judgeReport(record: VolumeRecord, report: VolumeReport): CopyVerdict {
   const expected = expectedCopy(record)
   if (expected === undefined) return "current"
   if (isOlder || isRecreated(report, expected)) return "other"
-  // A report may be older than the latest revision. So only the guard's `isOlder` declares a copy outdated, while a
-  // query can clear that.
+  // A report may have been sent before the latest revision was written, so a lower revision in it proves nothing. Only
+  // the guard's `isOlder` declares a copy outdated. Revisions are compared only to find out whether a missing volume is
+  // back.
   if (record.Missing) return judgeCopy(mark, expected)
   return judgeCopy(mark, { ...expected, mark: { ...expected.mark, revision: 0 } })
 }
@@ -177,8 +183,8 @@ function judgeReport(record: VolumeRecord, report: VolumeReport): CopyVerdict {
  */
 function noteKind(tx: Transaction, record: VolumeRecord, { state, engine, mark, share }: VolumeReport): void {
   const { ID, Users, Engine, Generation = 0 } = record
-  // A mark of a later generation with `left` set shows that the volume was protected and moved away from this node,
-  // which a recovery has made the managers forget.
+  // If the mark has `left` and a later generation than the record, the volume has been moved away from this node. The
+  // managers do not know that, because they were restored from an earlier backup.
   const isOutdated = typeof mark === "object" && mark.left !== undefined && mark.generation > Generation
   if (isOutdated && Users.every(({ Label }) => Label !== "per-node")) return void unconfirmHome(tx, ID)
   const NotLocal = state === "not-local" || undefined

@@ -60,8 +60,8 @@ export function* requestMove(
     if (Missing ?? NewBy) return refuse(409, `volume ${name} does not exist on ${nodeName(home)}`)
   }
 
-  // No move copies host folders, so the services would start on empty ones. Only moving the anchor itself says that the
-  // user has copied them.
+  // No move copies host folders, so the services would start on empty ones. A user who has copied a folder says so by
+  // moving its anchor, and only that move is allowed.
   const folders = hostFoldersOf(tx, group.volumes)
   const advice = hostFolderAdvice(folders, target && nodeName(target))
   if (advice && !folders.some(({ anchor }) => anchor === ID)) return refuse(409, `volume ${ID} cannot move: ${advice}`)

@@ -51,14 +51,16 @@ export function noteStart(tx: Transaction, task: Task, isNews: boolean): void {
     const own = live.find(({ service }) => service.ID === task.ServiceID)
     const start = { record, nodeId: NodeID, others: live.filter((one) => one !== own && isSingle(one)) }
     const { policy, isImplied } = bindingOf(tx, record)
-    // Until an implied volume has its home, a start elsewhere is reported like any on an unprotected one.
+    // An implied volume counts as unprotected until it has a home. So a start on another node gets the same warning as
+    // for any unprotected volume.
     const isProtected = record.Move !== undefined || (isImplied ? record.Fixed === true : policy !== "per-node")
     const isNewHome = !isProtected && !isShared && record.Home !== NodeID && takesHome(start, own)
     const Users = record.Users.map((user): VolumeUser => {
       if (user !== own?.user)
         return isNewHome && isNews && readsElsewhere(start, user) ? { ...user, DataOn: NodeID } : user
       if (isShared) return { ...user, Nodes: { ...user.Nodes, [Slot]: NodeID } }
-      // A service that is scaled down to one replica may be left with one that never had the data.
+      // After a service is scaled down to one replica, the remaining one may never have had the data. So its node is
+      // checked, although it has not just started.
       const isJudged = !isProtected && (isNews || user.Nodes !== undefined)
       const DataOn = isJudged ? nodeWithOtherData(tx, start, own) : user.DataOn
       const hasFoundData = DataOn === NodeID && (isJudged || followsOthers(record, own))
@@ -132,7 +134,8 @@ function nodeWithOtherData(reader: Reader, { record, nodeId, others }: Start, ow
     !acceptsNode(own.service, reader.get("nodes", Home ?? "")) &&
     others.some(({ user, service }) => user.Node === Home && !acceptsNode(service, reader.get("nodes", nodeId)))
   if (followsOthers(record, own)) return isPinnedApart ? undefined : Home
-  // A task that is back on its first copy lacks what it has written elsewhere in the meantime.
+  // Suppose that a task has moved from node A to an empty volume on B, and now returns to A. It lacks what it has
+  // written on B, so B is the result.
   if (Node !== undefined) return DataOn === undefined || DataOn === nodeId ? Node : DataOn
   // A renamed service inherits the warning.
   if (Home === nodeId) return Users.find((user) => user.Node === nodeId && user.DataOn !== undefined)?.DataOn
@@ -141,7 +144,10 @@ function nodeWithOtherData(reader: Reader, { record, nodeId, others }: Start, ow
   return isPinnedApart || (earlier.length > 0 && earlier.every(isReader)) ? undefined : Home
 }
 
-/** Records the use of another copy than the home's. One that a move has left behind stays so if it is only read. */
+/**
+ * Records that a task uses another copy than the home's. A copy that a move has left behind becomes "diverged" if the
+ * task writes to it, and stays "kept" if it only reads.
+ */
 function usedCopy(tx: Transaction, record: VolumeRecord, Node: string, isWritable: boolean): Partial<VolumeRecord> {
   const known = copyOn(record, Node)
   if (known !== undefined && (known.Kind !== "kept" || !isWritable)) return {}

@@ -98,8 +98,8 @@ function listCandidates(tx: Transaction, record: VolumeRecord, all: ReadonlyArra
   const { ID, Home, Since = tx.timestamp } = record
   const foreign = (Node: string, AsOf = tx.timestamp): VolumeCopy => ({ Node, Kind: "foreign", AsOf })
   const recorded = Home === undefined ? record.Copies : withCopy(record.Copies, { ...foreign(Home, Since), Since })
-  // Blank volumes are ignored, since a global service leaves them everywhere, unless a single one was created on
-  // purpose.
+  // Blank volumes are ignored, because a global service leaves one on every node. But if only one node has the volume,
+  // the user has probably created it there on purpose.
   const found = all.length > 1 ? all.filter(({ isBlank }) => !isBlank) : all
   let Copies = withFound(tx, recorded, found, answers)
   // The node of a live task counts as having a copy, since the task may create the volume or write to it at any moment.
@@ -146,7 +146,8 @@ function confirmByAnswers(
   const protection = { Fixed: Home !== "" || undefined, Policy: isProtected ? record.Policy : "stay" } as const
   const silent = [...tx.all("nodes")].filter((node) => !answers.has(node.ID) && node.Description.Hostname !== "")
   const expected = expectedCopy(record)
-  // Without a mark, nothing shows how old a copy is. Those that the record lists as former homes are older than it.
+  // Nothing shows how old an unmarked copy is, unless the record lists it as a former home. It is then older than the
+  // present home.
   const isOfUnknownAge = ({ nodeId, mark }: Found): boolean =>
     mark === undefined && nodeId !== Home && (copyOn(record, nodeId)?.Kind ?? "foreign") === "foreign"
   const isComplete = (silent.length === 0 && !found.some(isOfUnknownAge)) || (record.IsStillInUse && !isOvertaken)
@@ -173,8 +174,8 @@ function confirmByAnswers(
 }
 
 /**
- * The users of an unprotected volume, with a warning where their data probably is. No task waits for such a volume, but
- * a copy that the record lacks is probably where the task has run since.
+ * The users of an unprotected volume after a recovery, each with the node that probably has its data. If a node has a
+ * copy that the record lacks, the task has probably run there since the backup. This causes only a warning.
  */
 function warnedUsers(record: VolumeRecord, found: ReadonlyArray<Found>): ReadonlyArray<VolumeUser> {
   const DataOn = found.find(({ nodeId }) => nodeId !== record.Home && !copyOn(record, nodeId))?.nodeId

@@ -72,8 +72,8 @@ const claimOn = (volume: string, claims: ReadonlyArray<Claim>): Claim | undefine
   claims.find(({ name, isWritable }) => name === volume && isWritable) ?? claims.find(({ name }) => name === volume)
 
 /**
- * The one slot that may run on a shared, protected volume. A database that is scaled up must not get two writers on one
- * folder.
+ * The slot that keeps the data of a protected volume which all replicas of a service name. Only that slot is bound to
+ * the home, so that a scaled-up database does not get two writers on one folder.
  */
 function keepingSlot(reader: Reader, { OwnSlot }: VolumeUser, { ID, Spec }: Service, claim: Claim): number | undefined {
   if (!claim.isShared || !claim.isWritable || modeOf(Spec) !== "replicated") return undefined
@@ -109,7 +109,10 @@ export function hasFinished(reader: Reader, user: LiveUser): boolean {
   return last?.Status.State === "complete" && !mayRestart(reader, last)
 }
 
-/** The users whose database has its data in the volume. Beside a certain server, a mount point alone shows none. */
+/**
+ * The users that are database servers with their data in this volume. A user that merely mounts it at a database's
+ * usual path counts only if no user is certainly a server.
+ */
 export function serversAmong(users: ReadonlyArray<LiveUser>): ReadonlyArray<LiveUser> {
   const servers = users.filter(
     ({ service, claim }) => serverOfService(service.Spec)?.mount.target === useOf(claim.mount).target,

@@ -22,8 +22,8 @@ import { needsMoreCapacity } from "./growth.ts"
 import { isUnderWay } from "./status.ts"
 
 /**
- * Asks the scheduler for capacity beside a task's data, before the task is stopped for a larger replacement. Others make way
- * meanwhile, or its volumes move. If neither helps, this returns why.
+ * Asks the scheduler for capacity beside a task's data, before the task is stopped for a larger replacement. Meanwhile
+ * other replicas are evicted, or its volumes move. If neither helps, this returns why.
  */
 export function requestCapacity(tx: Transaction, service: Service, old: Task): "ready" | "waiting" | Incident {
   if (old.SpecVersion.Index !== service.SpecVersion.Index) recordSpec(tx, service)

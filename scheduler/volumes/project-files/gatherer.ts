@@ -118,8 +118,9 @@ const areApart = (volumes: ReadonlyArray<VolumeRecord>): boolean =>
   new Set(volumes.flatMap((record) => (volumeState(record) === "settled" ? record.Home : []))).size > 1
 
 /**
- * The volumes to bring together for a member: all that are connected through mounts, or two readers would pull a volume
- * back and forth. Firmly tied volumes come first, since a reader must not hold up an owner.
+ * The volumes to bring to one node for a member. These are all volumes that mounts connect with it, because otherwise
+ * two readers would pull a volume back and forth. Firmly tied volumes come first, so that a reader's needs do not hold
+ * up an owner.
  */
 function volumesToUnite(reader: Reader, member: Member): ReadonlyArray<VolumeRecord> {
   const graph = new TieGraph(reader)
