@@ -25,7 +25,7 @@ async function outputOf(shop: Checkout, command: string): Promise<string> {
   }
 
   const [line = "", exitCode = "0"] = command.replace(silenced, "").replace(" < /dev/null", "").split(" # exits with ")
-  const args = line.split(" ").slice(1)
+  const args = [...line.matchAll(/"([^"]*)"|\S+/g)].slice(1).map(([word, quoted]) => quoted ?? word)
   // A rehearsal looks for its file in the folder of the process.
   if (args[0] === "rehearse") args.push(`${shop.folder}/${args.pop()}`)
   const { code, text } = await shop.run(...args)
@@ -55,20 +55,27 @@ function isAlike(shown: string, printed: string): boolean {
 /** Their output is compared letter by letter. */
 const exactGuides = ["deploying", "projects", "terminal"]
 
-/** Runs a guide's commands. With --update, this writes the output into the guide. */
-async function expectOutput(name: string, run: (command: string, version?: string) => Promise<string>): Promise<void> {
+/** Runs a guide's commands. `run` also gets the text before the block. With --update, this writes the output into the guide. */
+async function expectOutput(
+  name: string,
+  run: (command: string, version: string | undefined, before: string) => Promise<string>,
+): Promise<void> {
   const page = readPage(name)
   expect(blocks(page, "console")).not.toEqual([])
 
-  let actual = page
-  for (const block of blocks(page, "console")) {
+  let actual = ""
+  for (const { 0: whole, 1: text = "", 2: block, index } of page.matchAll(/(.*?^```console\n)(.*?)(?=^```)|.+/gms)) {
+    if (block === undefined) {
+      actual += whole
+      continue
+    }
     let session = ""
     for (const step of block.split(/^(?=\$ )/m)) {
       const [line = "", version, command = ""] = /^\$ (?:VERSION=(\d) )?(.*)\n/.exec(step) ?? []
-      const printed = line + (await run(command, version))
+      const printed = line + (await run(command, version, page.slice(0, index) + text))
       session += !exactGuides.includes(name) && isAlike(step, printed) ? step : printed
     }
-    actual = actual.replace(block, () => session)
+    actual += text + session
   }
   await expect(actual).toMatchFileSnapshot(pathOfPage(name))
 }
@@ -90,32 +97,41 @@ const preparations: Readonly<Record<string, (shop: Checkout) => Promise<void>>> 
   },
 }
 
-it.each([
-  ...exactGuides,
-  "backup",
-  "checks",
-  "connecting",
-  "data",
-  "maintenance",
-  "operating",
-  "rehearsal",
-  "troubleshooting",
-])("%s.md shows what its commands print", async (name) => {
-  vi.stubEnv("TZ", "UTC")
-  onTestFinished(() => void vi.unstubAllEnvs())
-  const page = readPage(name)
-  const shop = new Checkout()
-  shop.write("compose.yaml", blocks(page, "yaml")[0] ?? "")
-  shop.write("site/index.html", "Hello\n")
-  shop.track(".")
-  await preparations[name]?.(shop)
+it.each([...exactGuides, "backup", "checks", "connecting", "maintenance", "operating", "rehearsal", "troubleshooting"])(
+  "%s.md shows what its commands print",
+  async (name) => {
+    vi.stubEnv("TZ", "UTC")
+    onTestFinished(() => void vi.unstubAllEnvs())
+    const page = readPage(name)
+    const shop = new Checkout()
+    shop.write("compose.yaml", blocks(page, "yaml")[0] ?? "")
+    shop.write("site/index.html", "Hello\n")
+    shop.track(".")
+    await preparations[name]?.(shop)
 
-  const commits = ["3f2a91c", "b7e04d5"]
-  await expectOutput(name, (command, VERSION) => {
-    if (command.startsWith("echo") || Number(VERSION) > 1) commits.shift()
-    // A guide shows tables as a terminal does, and progress as a log does.
-    const isTerminal = command.startsWith("drydock stack history ")
-    shop.parts = { isTerminal, env: { DOCKER_CONFIG: shop.folder, USER: "ada", DRYDOCK_COMMIT: commits[0], VERSION } }
+    const commits = ["3f2a91c", "b7e04d5"]
+    await expectOutput(name, (command, VERSION) => {
+      if (command.startsWith("echo") || Number(VERSION) > 1) commits.shift()
+      // A guide shows tables as a terminal does, and progress as a log does.
+      const isTerminal = command.startsWith("drydock stack history ")
+      shop.parts = { isTerminal, env: { DOCKER_CONFIG: shop.folder, USER: "ada", DRYDOCK_COMMIT: commits[0], VERSION } }
+      return outputOf(shop, command)
+    })
+  },
+)
+
+it("each example of docs/concepts/data.md shows what its commands print, on a cluster of its own", async () => {
+  const clusters = new Map<string, Checkout>()
+  await expectOutput("data", async (command, _, before) => {
+    const file = blocks(before, "yaml").at(-1) ?? ""
+    const shop = clusters.get(file) ?? new Checkout({ workers: 3 }, { servesMachines: true })
+    if (!clusters.has(file)) {
+      clusters.set(file, shop)
+      shop.write("compose.yaml", file)
+      shop.write("site/index.html", "Hello\n")
+      shop.track(".")
+      await outputOf(shop, "drydock node update --availability drain manager1")
+    }
     return outputOf(shop, command)
   })
 })
