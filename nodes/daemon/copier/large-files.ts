@@ -94,11 +94,12 @@ export class LargeFiles {
   #resize(file: number, inode: string, size: number): Buffer {
     const known = this.#known.get(inode)
     this.#known.delete(inode)
-    fs.ftruncateSync(file, size)
     const hashes = Buffer.alloc(blockCount(size) * hash_bytes)
     const unchanged = Math.floor(Math.min(known?.size ?? 0, size) / block_bytes)
     known?.hashes.copy(hashes, 0, 0, unchanged * hash_bytes)
     for (const [number, block] of readBlocks(file, unchanged, size)) updateHash(hashes, number, block)
+    // The file grows only now, because reading its new hole would fill the page cache with zeros.
+    fs.ftruncateSync(file, size)
     return hashes
   }
 
