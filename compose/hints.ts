@@ -36,7 +36,7 @@ const schemaHint = (error: ComposeError): string | undefined => {
   if (/must be a string|got boolean|got number/.test(error.message) && /^(true|false|[\d.:+-]+)$/i.test(value)) {
     return `to make it a string, quote it: "${value}"`
   }
-  if (/must be a integer|must be a number/.test(error.message) && /^["']\d+["']$/.test(value)) {
+  if (/must be an integer|must be a number/.test(error.message) && /^["']\d+["']$/.test(value)) {
     return `${value} is a string: remove the quotes`
   }
   return undefined

@@ -75,6 +75,9 @@ const marks = {
 
 const redraw_ms = 100
 
+/** The fewest columns to which an object's name is shortened. A longer status is cut instead. */
+const name_min = 20
+
 /**
  * Draws a line for each object, and redraws whenever one changes. If there are too many, those that are done are
  * dropped.
@@ -94,9 +97,11 @@ function drawn(cli: Cli, isDry: boolean): Pick<Progress, "tell" | "during" | "le
     const text = shown.map(({ step: { id, text = "", status = "", end }, since: from, until = cli.now() }) => {
       const time = `${((until - from) / 1000).toFixed(1)}s`
       const left = Math.max(0, columns - time.length - 4)
-      const what = shownLine(`${id.padEnd(width)} ${text} ${status}`)
-        .slice(0, left)
-        .padEnd(left)
+      // In a narrow terminal, the beginning of the name gives way to the word that says what has happened.
+      const free = left - `${text}${status}`.length - 2
+      const columnsOfName = free < name_min ? width : Math.min(width, free)
+      const name = id.length > columnsOfName ? `…${id.slice(1 - columnsOfName)}` : id.padEnd(columnsOfName)
+      const what = shownLine(`${name} ${text} ${status}`).slice(0, left).padEnd(left)
       return ` ${marks[end ?? "none"]} ${what} ${time}\n`
     })
     const up = lines === 0 ? "" : `\x1b[${lines}A\x1b[J`

@@ -27,7 +27,8 @@ const expectedTypes = (schema: Schema): ReadonlyArray<string> =>
 
 const typeText = (types: ReadonlyArray<string>): string => {
   const last = types.at(-1)
-  return types.length < 2 ? `must be a ${last}` : `must be a ${types.slice(0, -1).join(", ")} or ${last}`
+  const listed = types.length < 2 ? `${last}` : `${types.slice(0, -1).join(", ")} or ${last}`
+  return `must be ${/^[aeiou]/.test(listed) ? "an" : "a"} ${listed}`
 }
 
 const swarmDescription = ({ keyword, params, schema }: Problem, field: string): string => {

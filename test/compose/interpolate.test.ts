@@ -90,7 +90,9 @@ describe("text with a variable replaced in it", () => {
     expect(complaint(web("image: a", "init: '${T}'"), { env: { T: "true" } })).toBe(
       "services.web.init must be a boolean",
     )
-    expect(complaint(web("image: a", "deploy: {replicas: '3'}"))).toBe("services.web.deploy.replicas must be a integer")
+    expect(complaint(web("image: a", "deploy: {replicas: '3'}"))).toBe(
+      "services.web.deploy.replicas must be an integer",
+    )
   })
 
   it("stays as written when interpolation is skipped", () => {

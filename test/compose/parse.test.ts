@@ -95,7 +95,7 @@ describe("an error", () => {
     if (error === undefined) throw new Error("no error")
     expect(renderError(error)).toBe(
       [
-        "stack.yml:5:7: services.web.deploy.replicas must be a integer",
+        "stack.yml:5:7: services.web.deploy.replicas must be an integer",
         "",
         "  5 |       replicas: two",
         "            ^",

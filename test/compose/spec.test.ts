@@ -223,7 +223,7 @@ describe("a project", () => {
     ["mem_limit: 1g\n    deploy: {resources: {limits: {memory: 2g}}}", "can't set distinct values on 'mem_limit'"],
     ["healthcheck: {test: [a]}", 'healthcheck.test must start either by "CMD", "CMD-SHELL" or "NONE"'],
     ["imagee: x", "validating compose.yaml: services.web additional properties 'imagee' not allowed"],
-    ["ports: 5", "validating compose.yaml: services.web.ports must be a array"],
+    ["ports: 5", "validating compose.yaml: services.web.ports must be an array"],
     ["depends_on: {a: {}}", "validating compose.yaml: services.web.depends_on.a missing property 'condition'"],
     ["tmpfs: [/x]\n    volumes: [/x]", "services.web.volumes[0]: target /x already mounted as services.web.tmpfs[0]"],
     ["env_file: nope.env", "env file /shop/nope.env not found"],

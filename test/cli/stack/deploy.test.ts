@@ -146,7 +146,7 @@ describe("stack deploy to a cluster without releases", () => {
     const stdin = "services:\n  web:\n    image: nginx\n    deploy: {replicas: many}\n"
     const outcome = await drydock(["stack", "deploy", "-c", "-", "shop"], empty, { stdin })
     expect(outcome).toMatchObject({ exitCode: 1, seen: [] })
-    expect(outcome.stderr).toContain("services.web.deploy.replicas must be a integer")
+    expect(outcome.stderr).toContain("services.web.deploy.replicas must be an integer")
     expect(outcome.stderr).toMatch(/^-:4:/)
   })
 

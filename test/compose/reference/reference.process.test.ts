@@ -140,8 +140,12 @@ describe.runIf(recorder !== undefined)("docker compose", () => {
   })
 })
 
-/** An error without the position that Go's YAML library puts in front. Ours has the file and line in another form. */
-const causeIn = (error: string): string => error.replace(/.*(construct errors: line \d+| at L\d+\.C\d+): /, "")
+/**
+ * An error without the position that Go's YAML library puts in front. Ours has the file and line in another form, and
+ * says "an array" for "a array".
+ */
+const causeIn = (error: string): string =>
+  error.replace(/.*(construct errors: line \d+| at L\d+\.C\d+): /, "").replace(/must be a (?=[aeiou])/, "must be an ")
 
 /** An answer without the one break that docker compose puts into a long line. We fold no text. */
 const unfolded = (answer: Exclude<Answer, { error: string }>): Answer => ({
