@@ -63,25 +63,45 @@ export function Dashboard({ scene, facts, client, onCommand, children }: Dashboa
   )
 }
 
+/** How long a question must have been shown without a click before it takes an answer. No double click is slower. */
+const reading_ms = 1_000
+
 /** Shows the dry run of each request that would change the cluster, and asks. */
 function Confirmation({ client }: { readonly client: WorkbenchClient }) {
   const [questions, setQuestions] = useState<ReadonlyArray<Notices["question"]>>([])
-  const dialog = useRef<HTMLDialogElement>(null)
   const [question] = questions
   useEffect(() => client.on("question", (next) => setQuestions((before) => [...before, next])), [])
-  useLayoutEffect(() => dialog.current?.showModal(), [question])
   if (question === undefined) return null
   const answer = (isYes: boolean) => {
     void client.call("answer", question.id, isYes)
     setQuestions((before) => before.filter((one) => one !== question))
   }
+  return <QuestionDialog key={question.id} question={question} onAnswer={answer} />
+}
+
+interface QuestionDialogProps {
+  readonly question: Notices["question"]
+  readonly onAnswer: (isYes: boolean) => void
+}
+
+/** One question. It may open under a pointer that is still answering the one before, so early clicks do not count. */
+function QuestionDialog({ question, onAnswer }: QuestionDialogProps) {
+  const dialog = useRef<HTMLDialogElement>(null)
+  const [earlyClicks, setEarlyClicks] = useState(0)
+  const [isReady, setReady] = useState(false)
+  useLayoutEffect(() => dialog.current?.showModal(), [])
+  useLayoutEffect(() => {
+    const timer = setTimeout(() => setReady(true), reading_ms)
+    return () => clearTimeout(timer)
+  }, [earlyClicks])
+  const answerWith = (isYes: boolean) => () => isReady && onAnswer(isYes)
   return (
     <dialog
-      key={question.id}
       ref={dialog}
       class="panel confirmation"
       aria-label={question.title}
-      onClose={() => answer(false)}
+      onClose={() => onAnswer(false)}
+      onPointerDown={() => isReady || setEarlyClicks(earlyClicks + 1)}
     >
       <h2>{question.title}</h2>
       <p class="faint">This is a real cluster. Dry run: nothing has changed yet.</p>
@@ -93,10 +113,10 @@ function Confirmation({ client }: { readonly client: WorkbenchClient }) {
         ))}
       </div>
       <div class="buttons">
-        <button type="button" autofocus onClick={() => answer(false)}>
+        <button type="button" autofocus aria-disabled={!isReady} onClick={answerWith(false)}>
           Cancel
         </button>
-        <button type="button" class="main" onClick={() => answer(true)}>
+        <button type="button" class="main" aria-disabled={!isReady} onClick={answerWith(true)}>
           Apply
         </button>
       </div>

@@ -8,7 +8,7 @@ export interface Question {
   readonly lines: ReadonlyArray<DryRunLine>
 }
 
-const isOn = (value: unknown): boolean => /^(1|true)$/.test(String(value))
+export const isOn = (value: unknown): boolean => /^(1|true)$/.test(String(value))
 
 /** What a prune removes, by the first part of its path. */
 const pruned = new Map([

@@ -1,3 +1,5 @@
+import { capitalize } from "../../cli/format/human.ts"
+import { describeChanges } from "../../cli/stack/plan/changes.ts"
 import { type DryRunLine, planLines } from "../../cli/watch/dry-run.ts"
 import * as api from "../../client/api/index.ts"
 import { engineOf } from "../../client/connection/in-process.ts"
@@ -5,7 +7,9 @@ import type { Handler } from "../../client/connection/request.ts"
 import type { Query } from "../../client/engine-client.ts"
 import { messageOf } from "../../core/thrown.ts"
 import { plannable } from "../../nodes/protocol/plannable.ts"
-import { pruneQuestion, type Question, swarmQuestion } from "./effects.ts"
+import { changesStack } from "../../nodes/protocol/release.ts"
+import { type Change, consequencesOf } from "./consequences.ts"
+import { isOn, pruneQuestion, type Question, swarmQuestion } from "./effects.ts"
 
 /** These are sent with POST, but change nothing. */
 const harmless = /^\/(drydock\/plan|containers\/[^/]+\/(wait|resize)|exec\/[^/]+\/resize)$/
@@ -13,14 +17,6 @@ const harmless = /^\/(drydock\/plan|containers\/[^/]+\/(wait|resize)|exec\/[^/]+
 const releasePath = /^\/drydock\/stacks\/([^/]+)\/(releases|rollback)$/
 
 const cancelled = "cancelled: this request was not sent"
-
-/** A request, as POST /drydock/plan takes it. */
-interface Change {
-  readonly Method: string
-  readonly Path: string
-  readonly Query: Query
-  readonly Body: unknown
-}
 
 /**
  * Holds back every request of one command that changes something, until the user has seen its dry run and agreed. It works on
@@ -66,7 +62,7 @@ async function changeOf(request: Request): Promise<Change> {
 }
 
 const isDryRun = ({ Path, Query }: Change): boolean =>
-  releasePath.test(Path) ? "preview" in Query : Path === "/drydock/rebalance" && /^(1|true)$/.test(String(Query.dryRun))
+  releasePath.test(Path) ? "preview" in Query : Path === "/drydock/rebalance" && isOn(Query.dryRun)
 
 /** The queries may differ: they have the object's version. */
 const isSame = (a: Change, b: Change): boolean =>
@@ -80,13 +76,15 @@ async function questionOf(handler: Handler, change: Change): Promise<Question> {
 
 async function dryRunOf(handler: Handler, change: Change): Promise<ReadonlyArray<DryRunLine>> {
   const { Method, Path, Query, Body } = change
-  const warning = (text: string): ReadonlyArray<DryRunLine> => [{ warning: text }, `${Method} ${Path}`]
   try {
     if (releasePath.test(Path)) return await releaseLines(handler, Path, Query, Body)
-    if (!plannable(Method, Path)) return warning("there is no dry run for this kind of request.")
-    return planLines(await api.planChanges(engineOf(handler), { body: { Changes: [change] } }))
+    const engine = engineOf(handler)
+    const consequences = await consequencesOf(engine, change)
+    if (!plannable(Method, Path)) return consequences ?? [{ warning: `there is no dry run for ${Method} ${Path}.` }]
+    return [...(consequences ?? []), ...planLines(await api.planChanges(engine, { body: { Changes: [change] } }))]
   } catch (error) {
-    return warning(`the dry run failed: ${messageOf(error).replace(/^Error response from daemon: /, "")}`)
+    const why = messageOf(error).replace(/^Error response from daemon: /, "")
+    return [{ warning: `the dry run of ${Method} ${Path} failed: ${why}` }]
   }
 }
 
@@ -99,8 +97,13 @@ async function releaseLines(
   const [, stack = "", action] = releasePath.exec(path) ?? []
   const send = action === "rollback" ? api.rollBackStack : api.deployRelease
   const options = { query: { ...query, preview: "effects" }, body }
-  const { Effects, Refusals } = await send(engineOf(handler), decodeURIComponent(stack), options)
-  return Effects ? planLines(Effects) : Refusals.map(({ Message }) => ({ warning: Message }))
+  const { Effects, Refusals, Steps } = await send(engineOf(handler), decodeURIComponent(stack), options)
+  if (Effects === undefined) return Refusals.map(({ Message }) => ({ warning: Message }))
+  const changes = Steps.filter(changesStack).flatMap((step) => [
+    `${capitalize(step.Action)} ${step.Kind} ${step.Name}.`,
+    ...describeChanges(step, action === "rollback"),
+  ])
+  return [...changes, ...planLines(Effects)]
 }
 
 /** The verbs for a node's new role or availability. */
@@ -130,8 +133,10 @@ const titles: ReadonlyArray<readonly [form: RegExp, title: string]> = [
 ]
 
 /** "Drain node worker1?" */
-async function titleOf(handler: Handler, { Method, Path, Body }: Change): Promise<string> {
+async function titleOf(handler: Handler, { Method, Path, Query, Body }: Change): Promise<string> {
   const line = `${Method} ${Path}`
+  const emptied = /^POST \/drydock\/volumes\/([^/]+)\/use$/.exec(line)?.[1]
+  if (emptied && isOn(Query.empty)) return `Give up the data of volume ${emptied}?`
   const known = titles.find(([form]) => form.test(line))
   if (known) return line.replace(...known)
 
@@ -139,7 +144,7 @@ async function titleOf(handler: Handler, { Method, Path, Body }: Change): Promis
   const noun = kind.replace(/s$/, "")
   if (id === "create") return `Create ${noun} ${nameIn({ Spec: Body })}`.trimEnd().concat("?")
   if (Method === "POST" && kind === "containers" && /^(start|stop|restart|kill|pause|unpause|rename)$/.test(verb))
-    return `${verb.charAt(0).toUpperCase()}${verb.slice(1)} container ${id}?`
+    return `${capitalize(verb)} container ${id}?`
   if (Method !== "DELETE" && (verb !== "update" || id === "")) return `Send ${line}?`
   const object = await api.getUnknown(engineOf(handler), `/${kind}/${id}`).catch(() => undefined)
   const [before, after] = [Object(Object(object).Spec), Object(Body)]

@@ -40,15 +40,41 @@ it.each([true, false])("the dashboard asks once before a drain and its pulls, an
 })
 
 it.each([
-  ["POST", "/swarm/leave", "there is no dry run for this kind of request."],
-  ["PUT", "/containers/web/archive", "there is no dry run for this kind of request."],
-  ["DELETE", "/services/web", "the dry run failed: it cannot be planned"],
+  ["PUT", "/containers/web/archive", "there is no dry run for PUT /containers/web/archive."],
+  ["DELETE", "/services/web", "the dry run of DELETE /services/web failed: it cannot be planned"],
 ])("the dashboard knows from %s %s itself whether it has a dry run", async (method, path, warning) => {
   const questions: Array<Question> = []
   const refuse = async () => Response.json({ message: "it cannot be planned" }, { status: 400 })
   const decline = async (question: Question) => questions.push(question) < 0
   await guarded(refuse, decline)(new Request(`http://localhost${path}`, { method }))
-  expect(questions.map(({ lines }) => lines)).toEqual([[{ warning }, `${method} ${path}`]])
+  expect(questions.map(({ lines }) => lines)).toEqual([[{ warning }]])
+})
+
+const stack = (tag: string): string =>
+  `services: { web: { image: "nginx:${tag}" }, db: { image: redis, volumes: ["data:/data"] } }\nvolumes: { data: }`
+
+it.each([
+  [
+    "volume use --empty -f shop_data worker1",
+    "Give up the data of volume shop_data?",
+    /gives up the data.*empty volume shop_data on worker1/s,
+  ],
+  ["node rm --force worker1", "Remove node worker1?", /loses the volumes that only it has/],
+  ["node demote manager1", "Demote node manager1?", /manager1 stops being a manager.*with 2 managers.*not survive/s],
+  ["node update --label-add zone=a worker1", "Update node worker1?", /^Label zone: \(none\) -> a/],
+  ["service update -d --image nginx:1.28 shop_web", "Update service shop_web?", /^Image: nginx:1.27 -> nginx:1.28/],
+  ["service update -d --env-add MODE=quiet shop_web", "Update service shop_web?", /^Env.*MODE/],
+  ["rebalance", "Rebalance the tasks?", /^No task would move.$/],
+  ["swarm leave --force", "Leave the swarm?", /leaves the swarm/],
+  ["deploy", "Deploy stack shop?", /^Update service shop_web.*nginx:1.27 -> nginx:1.28/s],
+])("the dashboard says in words what is changed by: %s", async (command, title, lines) => {
+  const project = new ProjectCluster({ managers: 3 })
+  await project.deploy(stack("1.27"))
+  const questions: Array<Question> = []
+  project.intercept = (request, send) => guarded(send, async (question) => questions.push(question) < 0)(request)
+  await (command === "deploy" ? project.deploy(stack("1.28")) : project.run(...command.split(" ")))
+  expect(questions[0]?.title).toBe(title)
+  expect(questions[0]?.lines.map((line) => Object(line).warning ?? line).join("\n")).toMatch(lines)
 })
 
 it.each([
