@@ -29,9 +29,16 @@ export class InputRouter {
       case "init":
         this.#nodeOf(input.host).init(input.request, answer)
         break
-      case "join":
-        this.#nodeOf(input.host).join(input.request, answer)
+      case "join": {
+        // The hosts know each other's names, as if they had a DNS server.
+        const resolved = (remote: string): string =>
+          remote.replace(/^[^:]+/, (name) => this.#world.host(name)?.addr ?? name)
+        this.#nodeOf(input.host).join(
+          { ...input.request, remoteAddrs: input.request.remoteAddrs.map(resolved) },
+          answer,
+        )
         break
+      }
       case "restore":
         this.#nodeOf(input.host).restore(input.request, Buffer.from(input.backup, "base64"), answer)
         break

@@ -1,61 +1,190 @@
+import { type Answer, outOfSequence } from "../../core/errors.ts"
+import { seconds } from "../../core/instant.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import type { ClusterStore } from "../../core/store/store.ts"
 import type { ControlRequest } from "../../nodes/manager/controlapi/request.ts"
-import { readerOf } from "../../nodes/manager/reads.ts"
-import type { Input, InputCallbacks } from "../world/input.ts"
+import type { Input } from "../world/input.ts"
 import { digestOf } from "./digest.ts"
 import { LiveSession, SessionLog } from "./live-session.ts"
-import { Sequel } from "./replay.ts"
-import type { Run } from "./run.ts"
+import { describeAction, isAction } from "./repetition/actions.ts"
+import { Counterparts, UnknownObject } from "./repetition/counterparts.ts"
+import { type OriginalRun, refusalIn } from "./repetition/original-run.ts"
+import type { Act, Run } from "./run.ts"
+import { Diverged, type Entry, type Moment } from "./session.ts"
 
 /**
  * Replays the requests of another release's recording at the same times. This release generates other IDs, so requests are
  * changed to name the corresponding objects. Undefined if a change names an object that cannot be identified.
  */
 export function redone({ options, entries, end, ...rest }: Run): Run | undefined {
-  const session = new OtherRelease(options)
+  const repetition = new Repetition(options)
   const last = end ?? entries.at(-1)
-  try {
-    if (last) {
-      const sequel = new Sequel(session, entries)
-      // Another release takes about as many events. Far more mean that the times are wrong, and might never be reached.
-      const events_max = 10 * last.event + 10_000
-      while (sequel.runNext(last.at)) if (session.moment.event > events_max) return undefined
-      sequel.runUntil(last.at)
-    }
-  } catch (error) {
-    if (error instanceof UnknownObject) return undefined
-    throw error
-  }
-  return {
-    ...rest,
-    options,
-    entries: session.log.entries,
-    end: { ...session.moment, digest: digestOf(session.cluster) },
-  }
+  if (last && !(repetition.repeat(entries, last) && repetition.hasFoundAll)) return undefined
+  const warnings = [...(rest.warnings ?? []), ...repetition.skipped]
+  return { ...rest, ...repetition.soFar, ...(warnings.length > 0 && { warnings }) }
 }
 
-class UnknownObject extends Error {
-  override readonly name = "UnknownObject"
+/** An input as it is repeated. */
+export interface Prepared {
+  /** Undefined if the input cannot be repeated at all. */
+  readonly input: Input | undefined
+  /** Whether the input has lost so much that it no longer does what it did. */
+  readonly isHollow?: boolean
 }
 
-class OtherRelease extends LiveSession {
+/** How often an update is sent, if its object keeps changing while it is on its way. */
+const attempts_max = 5
+
+/** How long an action waits for responses that its client had got by then in the original run. */
+const delay_ms_max = seconds(30)
+
+/**
+ * A session that repeats the inputs of a run which goes another way here, because another release has recorded it, or
+ * because a link has dropped some of its text. Versions and IDs are translated to those of this session.
+ */
+export class Repetition extends LiveSession {
+  readonly #original: OriginalRun | undefined
+  readonly counterparts: Counterparts
+  /** Whether every object that a change has named was identified. */
+  hasFoundAll = true
+  /** The actions that were sent, in words. */
+  readonly actions: Array<Act> = []
   /** The networks that were inspected since the last change. This is how a client turns `--network NAME` into an ID. */
   #inspected: string[] = []
+  /** The actions that have not had their effect here, or not yet, each with its description. */
+  readonly #undone = new Map<Input, string>()
+  /** The actions that await their response, each with the event after which the original run had it. */
+  readonly #unanswered = new Map<Input, number>()
+  /** The updates that are to be sent again after the present event. */
+  readonly #retries: Array<() => void> = []
 
-  constructor(options: Run["options"]) {
+  /** With the `original` run, every object has a counterpart here, and every action an outcome to compare with. */
+  constructor(options: Run["options"], original?: OriginalRun) {
     super({ ...options, log: new SessionLog(Number.POSITIVE_INFINITY) })
+    this.#original = original
+    this.counterparts = new Counterparts(original?.identities ?? new Map(), this.world)
   }
 
-  override apply(input: Input, callbacks?: InputCallbacks): boolean {
-    const store = this.cluster.world.bestStore()
-    if (input.type !== "request" || store === undefined) return super.apply(input, callbacks)
-    const { request } = input
-    if (request.op === "network.inspect") this.#inspected.push(request.name)
-    // A read changes nothing, so the run is the same if it finds no object.
-    if (readerOf(request) !== undefined) return super.apply(input, callbacks)
-    return super.apply({ ...input, request: translated(request, store, this.#inspected.splice(0)) }, callbacks)
+  /** The run of this session up to now. */
+  get soFar(): Run {
+    return { options: this.options, entries: [...this.log.entries], end: { ...this.moment, digest: digestOf(this) } }
   }
+
+  /** A sentence for each action that was not repeated. */
+  get skipped(): ReadonlyArray<string> {
+    return [...new Set(this.#undone.values())].map((action) => `Not repeated: ${action}.`)
+  }
+
+  /** Applies each input at its time, and runs until `end`. Returns false if that takes far more events than it did. */
+  repeat(entries: ReadonlyArray<Entry>, end: Moment): boolean {
+    // Another release takes about as many events. Far more mean that the times are wrong, and might never be reached.
+    const events_max = this.#original ? Number.POSITIVE_INFINITY : 10 * end.event + 10_000
+    for (const entry of entries) {
+      if (!this.#runTo(entry, events_max)) return false
+      if (isAction(entry.input)) this.#awaitResponses(entry.event)
+      this.#send(entry.input, 1)
+    }
+    if (!this.#runTo(end, events_max)) return false
+    this.#awaitResponses(end.event)
+    return true
+  }
+
+  /** The last change to a translated input. `given` is the input as the run has it. */
+  protected prepare(input: Input, _given: Input): Prepared {
+    return { input }
+  }
+
+  #runTo({ event, at }: Moment, events_max: number): boolean {
+    const { queue } = this.world
+    // Once the runs have parted, all events of an instant come first: the input may need the response to an earlier one.
+    while (queue.nextAt !== undefined && (queue.nextAt < at || (queue.nextAt === at && queue.processed !== event))) {
+      if (queue.processed > events_max) return false
+      this.#runNext()
+    }
+    queue.waitUntil(Math.max(at, queue.now))
+    return true
+  }
+
+  #runNext(): void {
+    this.world.queue.runNext()
+    for (const retry of this.#retries.splice(0)) retry()
+  }
+
+  /** Lets time pass until the responses are there that the original run had by this event. An action may depend on them. */
+  #awaitResponses(event: number): void {
+    const { queue } = this.world
+    const deadline = queue.now + delay_ms_max
+    for (const [input, answeredAt] of this.#unanswered) {
+      if (answeredAt > event) continue
+      while (this.#unanswered.has(input) && (queue.nextAt ?? deadline) < deadline) this.#runNext()
+      this.#unanswered.delete(input)
+    }
+  }
+
+  #send(given: Input, attempt: number): void {
+    const outcome = this.#original?.outcomes.get(given)
+    const translation = this.#translated(given)
+    const { input, isHollow = false } = this.prepare(translation ?? given, given)
+    const action = describeAction(input ?? given, input && this.world)
+    if (translation === undefined || input === undefined) {
+      // What the original run has refused is not missing here.
+      if (outcome?.refusal === undefined) this.#undone.set(given, action)
+      return
+    }
+
+    const isAwaited = isAction(given) && outcome !== undefined && outcome.refusal === undefined
+    if (isAwaited || isHollow) this.#undone.set(given, action)
+    if (isAction(input)) this.actions.push({ at: this.now, line: action })
+    if (isAwaited) this.#unanswered.set(given, outcome.event)
+    const answer = (result: Answer<unknown>): void => {
+      this.counterparts.noteImage(outcome?.image, result)
+      const refusal = refusalIn(result)
+      if (refusal === undefined && !isHollow) this.#undone.delete(given)
+      // The status of an object changes its version too.
+      const isOvertaken = refusal === outOfSequence.message && this.#unanswered.has(given)
+      if (isOvertaken && attempt < attempts_max) this.#retries.push(() => this.#send(given, attempt + 1))
+      else this.#unanswered.delete(given)
+    }
+    try {
+      this.apply(input, { answer })
+    } catch (error) {
+      if (!(error instanceof Diverged)) throw error
+      this.#undone.set(given, action)
+      this.#unanswered.delete(given)
+    }
+  }
+
+  /** An input with the IDs and versions of this session. Undefined if it changes an object that cannot be identified. */
+  #translated(given: Input): Input | undefined {
+    const outcome = this.#original?.outcomes.get(given)
+    try {
+      const input = this.counterparts.translate(this.#original?.withPlaceholders.get(given) ?? given)
+      const store = this.world.bestStore()
+      if (outcome?.refusal === outOfSequence.message) return withVersion(input, 0)
+      if (input.type === "update") return withVersion(input, this.swarm?.Version.Index ?? input.update.version)
+      if (input.type !== "request" || store === undefined) return input
+
+      const { request } = input
+      if (request.op === "network.inspect") this.#inspected.push(request.name)
+      // A read changes nothing, so the run is the same if it finds no object.
+      if (!isAction(input)) return input
+      // The releases of the two runs may have other numbers.
+      const isReleased = "after" in request && outcome !== undefined && outcome.refusal === undefined
+      const { after: _, ...unconditional } = { after: 0, ...request }
+      return { ...input, request: translated(isReleased ? unconditional : request, store, this.#inspected.splice(0)) }
+    } catch (error) {
+      if (!(error instanceof UnknownObject)) throw error
+      this.hasFoundAll = false
+      return undefined
+    }
+  }
+}
+
+function withVersion(input: Input, version: number): Input {
+  if (input.type === "update") return { ...input, update: { ...input.update, version } }
+  return input.type === "request" && "version" in input.request
+    ? { ...input, request: { ...input.request, version } }
+    : input
 }
 
 /** Whether a text has the form of the ID of a swarm's object. */
@@ -85,7 +214,8 @@ function translated(request: ControlRequest, store: ClusterStore, inspected: rea
       return { ...request, name: found.ID, version: found.Version.Index }
     }
     case "node.update": {
-      const found = store.get("nodes", request.name)
+      const nodes = [...store.all("nodes")]
+      const found = nodes.find(({ ID, Description }) => ID === request.name || Description.Hostname === request.name)
       if (found === undefined) throw new UnknownObject()
       return { ...request, version: found.Version.Index }
     }

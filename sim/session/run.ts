@@ -15,32 +15,10 @@ export interface Run {
   readonly from?: Instant
   /** The commands that were typed, for display only. */
   readonly acts?: ReadonlyArray<Act>
-  /** Of a link: what ends differently than in the sender's run. */
-  readonly differences?: ReadonlyArray<Difference> | undefined
-}
-
-/** What a link can take from a service. */
-export const lackWords = {
-  configs: "the contents of its configs",
-  secrets: "the contents of its secrets",
-  files: "the contents of its own files",
-  words: "some words of its variables or commands",
-} as const
-
-export type Lack = keyof typeof lackWords
-
-/** A service or container that works in only one of a run and its link. */
-export interface Difference {
-  readonly name: string
-  /** Whether it works in the link. */
-  readonly works: boolean
-  readonly lacks: ReadonlyArray<Lack>
-}
-
-export function describeDifference({ name, works, lacks }: Difference): string {
-  const lacking = lacks.map((lack) => lackWords[lack]).join(", and ") || "a file or word of something that it needs"
-  const ending = works ? "works in the link, but not" : "does not work in the link, but does"
-  return `${name} ${ending} in the original run. The link lacks ${lacking}.`
+  /** Of a link: sentences about the actions that it could not repeat, and about what ends differently than in the sender's run. */
+  readonly warnings?: ReadonlyArray<string> | undefined
+  /** Of a link with the sender's values: the files that the sender has edited, by their paths. */
+  readonly files?: Readonly<Record<string, string>> | undefined
 }
 
 /** A command that has succeeded. */

@@ -1,4 +1,5 @@
 import { execFile } from "node:child_process"
+import { randomBytes } from "node:crypto"
 import { once } from "node:events"
 import { mkdtempSync, readFileSync, rmSync, statSync } from "node:fs"
 import { createServer } from "node:http"
@@ -15,7 +16,7 @@ import { clusterAt } from "../../cli/page/watch.ts"
 import { StateFolder } from "../../cli/up/state.ts"
 import { digestOf } from "../../sim/session/digest.ts"
 import { LiveSession } from "../../sim/session/live-session.ts"
-import { readLink, runToLink } from "../../sim/session/run-link.ts"
+import { packedRun, readLink } from "../../sim/session/run-link.ts"
 import { loadUntilExampleRuns } from "../../testbed/page-first-load.ts"
 import { faultsOfPage } from "../../tools/page-faults.mjs"
 import { contents } from "../../web/page/contents.ts"
@@ -34,6 +35,8 @@ const screens = [
   { width: 1_024, height: 768, colorScheme: "dark" },
   { width: 1_366, height: 640, colorScheme: "light" },
 ] as const
+const laptop = { viewport: { width: 1_280, height: 800 } }
+const phone = { viewport: { width: 360, height: 740 }, hasTouch: true, isMobile: true }
 
 describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict content policy", () => {
   let browser: Browser
@@ -101,6 +104,24 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
   const done = (page: Page) => page.locator(".desk:has([data-busy=false]) .until.done").waitFor()
   const atStep = (page: Page, place: string) => page.getByRole("heading", { name: place }).waitFor()
 
+  /** Whether all of an element is on the screen, without scrolling it or what is around it. */
+  const isWhole = (page: Page, selector: string) =>
+    page.evaluate<boolean>(`(() => {
+      const element = document.querySelector("${selector}")
+      const { top, bottom } = element.getBoundingClientRect()
+      for (let around = element; around !== document.body; around = around.parentElement) {
+        const frame = around.getBoundingClientRect()
+        if (getComputedStyle(around).overflowY !== "visible" && (top < frame.top - 1 || bottom > frame.bottom + 1)) return false
+      }
+      return element.scrollHeight <= element.clientHeight + 1
+    })()`)
+
+  /** Clicks each command of the lesson's step, and waits until that is done. */
+  async function finishStep(page: Page): Promise<void> {
+    for (const command of await page.locator(".lesson .command").all()) await command.click()
+    await done(page)
+  }
+
   async function deploy(page: Page, text: string): Promise<void> {
     await editorOf(page).fill(text)
     await click(page, "Deploy")
@@ -163,29 +184,31 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
 
   it("shows what a link holds before it is copied, and gives its recipient no file that would remove the services", async () => {
     const page = await open()
-    await deploy(
-      page,
-      "services: { own: { image: nginx, environment: { SFTP_USERS: 'foo:tomato:1001', MODE: quiet } } }",
-    )
+    const own = `image: redis, command: [--requirepass, Redis_Pass_2025], environment: { DSN: "blog:App_Pass_2025@tcp(db)" }`
+    const check = "healthcheck: { test: redis-cli -a Redis_Pass_2025 ping, interval: 1s }"
+    await deploy(page, `services: { own: { ${own}, ${check} } }`)
     await page.getByText("shop_own 1/1").waitFor()
-    await type(page, `docker run --rm busybox echo "CREATE USER app WITH PASSWORD 'tomato'"`)
-    await printed(page, "CREATE USER")
+    await type(page, "docker run --rm busybox echo mysql -pRoot_Secret_2024")
+    await printed(page, "mysql")
     await idle(page)
     await page.evaluate("navigator.clipboard.writeText('')")
     await share(page, "Copy run as link")
     const preview = page.getByRole("dialog")
-    await preview.getByRole("region", { name: "Commands" }).getByText("CREATE USER app").waitFor()
-    await preview.getByRole("checkbox", { name: "tomato" }).waitFor()
-    await preview.getByRole("checkbox", { name: "foo" }).check()
-    await preview.getByRole("region", { name: "Values" }).getByText("Env: SFTP_USERS=foo:x").waitFor()
-    await preview.getByRole("region", { name: "Values" }).getByText("Env: MODE=quiet").waitFor()
-    expect(await preview.getByRole("region", { name: "Values" }).innerText()).toMatch(/Env: MODE.*Aliases: own/s)
+    await preview.getByRole("region", { name: "Commands" }).getByText("# create container").waitFor()
+    await preview.getByRole("region", { name: "Values" }).getByText("Env: DSN=hidden-").waitFor()
+    expect(await preview.innerText()).not.toMatch(/Pass|Secret_|blog/)
+    await preview.getByRole("checkbox", { name: "Include my values" }).check()
+    await preview.getByRole("alert").getByText("can read every password").waitFor()
+    await preview.getByRole("region", { name: "Values" }).getByText("Env: DSN=blog:App_Pass_2025").waitFor()
     expect(await clipboard(page)).toBe("")
     await click(page, "Copy")
     await until(async () => (await clipboard(page)) !== "")
+    const withValues = new URL(await clipboard(page)).hash
 
-    const { hash } = new URL(await clipboard(page))
-    expect(JSON.stringify(await readLink(hash.slice(1)))).toMatch(/^(?!.*tomato).*=foo:/)
+    // The next link has no values again.
+    const { hash } = new URL(await copied(page, "Copy run as link"))
+    expect(JSON.stringify(await readLink(hash.slice(1)))).not.toMatch(/Pass|Secret_|blog/)
+    expect(await editorOf(await open(withValues)).inputValue()).toContain("Redis_Pass_2025")
 
     const again = await open(hash)
     await again.getByText("shop_own 1/1").waitFor()
@@ -193,20 +216,33 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
     expect(await again.getByRole("button", { name: "Deploy" }).isDisabled()).toBe(true)
   })
 
-  it("tells sender and recipient which service a link breaks, and shows a recording of that run as it is", async () => {
+  it("offers a recording for a run that is too long for a link", async () => {
+    const page = await open("#lesson=images", ".lesson")
+    await editorOf(page, "site/Dockerfile").fill(randomBytes(60_000).toString("base64").replace(/.{76}/g, "$&\n"))
+    await share(page, "Copy run as link")
+    await page.getByRole("checkbox", { name: "Include my values" }).check()
+    const offer = page.getByRole("alert").filter({ hasText: "too long for a link" })
+    const [download] = await Promise.all([page.waitForEvent("download"), offer.getByRole("button").click()])
+    expect(download.suggestedFilename()).toBe("drydock.jsonl")
+  })
+
+  it("tells sender and recipient how a link differs, and shows a recording of that run as it is", async () => {
     const page = await open("#lesson=containers", ".lesson")
     await type(page, "docker swarm init; echo 'events {} http { server { listen 80; } }' | docker config create own -")
+    await type(page, "for i in 1 2 3 4; do docker service create -d --name broken$i busybox sh -c 'exit 3'; done")
     await type(page, "docker service create -d --name web --config src=own,target=/etc/nginx/nginx.conf nginx")
     await page.getByText("web 1/1").waitFor()
     const [download] = await Promise.all([page.waitForEvent("download"), share(page, "Save as recording")])
     const file = { name: "run.jsonl", mimeType: "text/plain", buffer: readFileSync(await download.path()) }
-    const difference = /^web does not work in the link.* the contents of its configs\.$/
+    const difference =
+      /^The service broken1 does not work in the original run, but works in the link.*Include my values/
     await share(page, "Copy run as link")
     await page.getByRole("dialog").getByRole("alert").getByText(difference).waitFor()
     await click(page, "Close")
 
-    const again = await open(new URL(await copied(page, "Copy run as link")).hash)
+    const again = await open(new URL(await copied(page, "Copy run as link")).hash, ".host.leader", laptop)
     await again.getByRole("alert").getByText(difference).waitFor()
+    expect(await isWhole(again, ".differences")).toBe(true)
     const [chooser] = await Promise.all([again.waitForEvent("filechooser"), share(again, "Open a recording")])
     await chooser.setFiles(file)
     await again.waitForURL(/#recording=/)
@@ -285,6 +321,7 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
     const editor = editorOf(page, "site/Dockerfile")
     const edited = `${await editor.inputValue()}# mine\n`
     await editor.fill(edited)
+    page.on("dialog", (dialog) => dialog.accept())
     for (const step of [3, 2]) {
       await page.goto(`${address}#lesson=images&step=${step}`)
       await atStep(page, `${step} of 5`)
@@ -293,6 +330,132 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
     for (const command of await page.locator(".lesson .command").all()) await command.click()
     await done(page)
     expect(await page.getByRole("log").innerText()).not.toContain("already in use")
+  })
+
+  it("asks before a link to an earlier step discards a learner's work, and has a link to each step", async () => {
+    const page = await open("#lesson=containers", ".lesson")
+    await finishStep(page)
+    await click(page, "Next")
+    expect(await copied(page, "Copy link to this step")).toBe(`${address}#lesson=containers&step=2`)
+    for (const [isAgreed, place] of [
+      [false, "2 of 6"],
+      [true, "1 of 6"],
+    ] as const) {
+      const asked = page.waitForEvent("dialog").then((dialog) => (isAgreed ? dialog.accept() : dialog.dismiss()))
+      await page.evaluate("setTimeout(() => (location.hash = 'lesson=containers&step=1'))")
+      await asked
+      await page.waitForURL(new RegExp(`step=${place[0]}$`))
+      await atStep(page, place)
+      expect((await page.getByRole("log").innerText()).includes("hello-world")).toBe(!isAgreed)
+    }
+  })
+
+  it("holds the clock of the lesson on partitions whichever button is pressed, and goes on with its next step", async () => {
+    const page = await open("#lesson=partition&step=2", ".lesson")
+    await atStep(page, "2 of 6")
+    const moment = () => page.locator(".timeline output").innerText()
+    await finishStep(page)
+    const held = await moment()
+    await click(page, "Back")
+    await atStep(page, "1 of 6")
+    await click(page, "Next")
+    await click(page, "Go on")
+    await atStep(page, "3 of 6")
+    for (const name of ["Go on", "Step", "+1 s"])
+      expect(await page.getByRole("button", { name, exact: true }).isDisabled(), name).toBe(true)
+    await page.getByLabel("Speed").selectOption("20")
+    await page.locator(".sentence").click()
+    await page.keyboard.press("Space")
+    await finishStep(page)
+    expect(await moment()).toBe(held)
+    await click(page, "Go on")
+    await atStep(page, "4 of 6")
+    await done(page)
+  })
+
+  it("starts the lesson on partitions again for a learner who comes back to a moment that is over", async () => {
+    const page = await open("#lesson=partition&step=3", ".lesson")
+    await atStep(page, "3 of 6")
+    await click(page, "Next")
+    await page.getByRole("button", { name: "Pause" }).waitFor()
+    page.on("dialog", (dialog) => dialog.accept())
+    await Promise.all([page.waitForEvent("load"), click(page, "Back")])
+    await atStep(page, "3 of 6")
+    await finishStep(page)
+  })
+
+  it("judges a step by the command that was typed, and not by its other requests", async () => {
+    const page = await open("#lesson=lost-leader", ".lesson")
+    await page.getByLabel("Speed").selectOption("20")
+    await type(page, "docker service scale shop_vote=3; echo scaled $?")
+    await printed(page, "scaled 0")
+    await idle(page)
+    expect(await page.locator(".until.done").count()).toBe(0)
+    await finishStep(page)
+  })
+
+  it("joins a swarm through a host's name, and refuses a context that it does not have", async () => {
+    const page = await open("#lesson=first-swarm&step=2", ".lesson")
+    await atStep(page, "2 of 6")
+    await type(
+      page,
+      "for n in 2 3; do docker -H node$n swarm join --token $(docker swarm join-token -q manager) node1:2377; done",
+    )
+    await done(page)
+    await type(page, "docker --context node2 run busybox true; DOCKER_CONTEXT=node3 docker ps")
+    for (const name of ["node2", "node3"]) await printed(page, `context "${name}": context not found`)
+  })
+
+  it("lets a learner who has tried the help's container clean up", async () => {
+    const page = await open("#lesson=containers&step=6", ".lesson")
+    await atStep(page, "6 of 6")
+    await type(page, "docker run -it busybox")
+    await click(page, "detach")
+    await idle(page)
+    await finishStep(page)
+  })
+
+  it("deploys the example after a reload that came before its deploy", async () => {
+    const page = await browser.newPage({ serviceWorkers: "block" })
+    await prepare(page)
+    await page.goto(`${address}#lesson=lost-leader`)
+    await page.getByText("shop_vote 2/2").waitFor()
+    // The visit is cut where the page has only read from the cluster.
+    await page.addInitScript(`for (const [key, text] of Object.entries(sessionStorage)) {
+      const visit = JSON.parse(text)
+      const { entries } = visit.run
+      entries.length = entries.findIndex(({ input }) => input.request.op === "stack.deploy" && !input.request.preview)
+      visit.run.from = entries.at(-1).at
+      sessionStorage.setItem(key, JSON.stringify(visit))
+    }`)
+    await page.reload()
+    await page.getByText("shop_vote 2/2").waitFor()
+  })
+
+  it("stops at the end of an embedded story, however often Next is clicked", async () => {
+    const page = await open("?embed#story=election", ".host")
+    const { x = 0, y = 0 } = (await page.getByRole("button", { name: "Next" }).boundingBox()) ?? {}
+    for (let clicks = 0; clicks < 14; clicks++) {
+      await page.mouse.click(x + 20, y + 10)
+      if (clicks >= 8) expect(page.url()).toMatch(/step=8$/)
+    }
+  })
+
+  it("remembers the theme over a reload", async () => {
+    const page = await open("#story=election", ".host", { colorScheme: "light" })
+    await click(page, "Light or dark")
+    await page.reload()
+    await page.locator(".host").first().waitFor()
+    expect(await page.evaluate("document.documentElement.style.colorScheme")).toBe("dark")
+  })
+
+  it("shows compose's containers whole on a laptop, and what has happened to them on a phone", async () => {
+    const page = await open("#lesson=applications", ".lesson", laptop)
+    await finishStep(page)
+    expect(await isWhole(page, ".card")).toBe(true)
+    const small = await open("#lesson=applications", ".lesson", phone)
+    await finishStep(small)
+    expect((await small.getByRole("log").innerText()).match(/ Start\w*/g)).toEqual(Array(5).fill(" Started"))
   })
 
   it("counts what was done in a step before a reload, and then sends every letter to the prompt", async () => {
@@ -324,7 +487,6 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
   })
 
   it("shows the election on a phone, when a lesson's command crashes the leader", async () => {
-    const phone = { viewport: { width: 360, height: 740 }, hasTouch: true, isMobile: true }
     const page = await open("#lesson=lost-leader&step=2", ".lesson", phone)
     await atStep(page, "2 of 6")
     await page.locator(".lesson .command").tap()
@@ -365,7 +527,7 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
 
   it("has no unreadable text with 100 nodes either, and the keyboard can select a node", async () => {
     const options = { seed: "many", managers: 3, workers: 97, start: 1_767_225_600_000 }
-    const page = await open(`#${await runToLink({ options, entries: [] })}`)
+    const page = await open(`#${await packedRun({ options, entries: [] })}`)
     await click(page, "Pause")
     await page.getByRole("button", { name: "Go on" }).waitFor()
     await page.getByRole("button", { name: "worker1:" }).press("ArrowRight")
@@ -551,18 +713,18 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
     session.cluster.run(20_000)
     const { options, log, moment } = session
     const end = { ...moment, digest: digestOf(session.cluster) }
-    const link = await runToLink({ options, entries: log.entries, end })
+    const link = await packedRun({ options, entries: log.entries, end })
     const page = await open(`#${link}`)
     expect(await page.getByRole("alert").count()).toBe(0)
     const late = [{ event: 1, at: options.start + 60_000, input: { type: "heal" } }] as const
     const refused = [
       [link.slice(0, -20), "damaged"],
-      [await runToLink({ options, entries: late }), "differs"],
+      [await packedRun({ options, entries: late }), "differs"],
       ["story=paxos", "no story"],
       ["story=election&step=99", "has steps 1 to"],
       ["lesson=partition&step=0", "has steps 1 to"],
       ["live=00", "cannot be shown"],
-      [await runToLink({ options, entries: log.entries, end: { ...end, digest: "0" } }), "differs"],
+      [await packedRun({ options, entries: log.entries, end: { ...end, digest: "0" } }), "differs"],
     ] as const
     for (const [hash, sentence] of refused) {
       await page.goto(`${address}#${hash}`)
@@ -575,9 +737,13 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
 
   it("rehearses a stack, replays a finding, and returns to the user's cluster", async () => {
     const page = await open()
+    expect(await page.getByLabel("Orchestrator to rehearse").inputValue()).toBe("swarm")
     await click(page, "Rehearse")
-    await page.getByText("problems in").first().waitFor()
-    const findings = page.getByRole("region", { name: "Findings" }).getByRole("button")
+    await printed(page, "rehearsed as a Docker Swarm stack")
+    await click(page, "Rehearse on Drydock")
+    await printed(page, "rehearsed as a Drydock stack")
+    await page.getByRole("button", { name: "Rehearse on Docker Swarm" }).waitFor()
+    const findings = page.getByRole("region", { name: "Findings" }).getByRole("listitem").getByRole("button")
     await findings.filter({ hasText: /have no health check.* \(line \d+\)$/ }).waitFor()
     await findings.filter({ hasText: "db is down while its node is lost" }).click()
     await page.locator(".host.down").waitFor()
@@ -592,6 +758,8 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
     await click(page, "Deploy")
     await printed(page, "service shop_vote")
     await page.getByText("shop_vote 2/2").waitFor()
+    await deploy(page, "services: { web: { image: nginx, deploy: { replicas: [] } } }")
+    await printed(page, "must be an integer")
     await editorOf(page).fill("services:\n  web: [\n")
     expect(await page.locator(".editor .numbers").getAttribute("data-lines")).toBe("1\n2\n3")
     await click(page, "Rehearse")
@@ -613,7 +781,7 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
     await page.locator(".sentence").getByText("A container is a program").waitFor()
   })
 
-  it("shows a real cluster's health as the terminal screen does, asks before any change, and outlives its manager", async () => {
+  it("waits for a real cluster, shows its health as the terminal screen does, asks before any change, and outlives its manager", async () => {
     const folder = mkdtempSync(join(tmpdir(), "drydock-page-"))
     const host = `unix://${folder}/manager1.sock`
     const env = { ...process.env, DOCKER_HOST: host }
@@ -624,11 +792,14 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
       process.kill(new StateFolder(folder).read()?.machines[at]?.pid ?? Number.NaN, "SIGKILL")
     const served = await serveCluster("dist/web", await clusterAt({ host }), 0)
     try {
-      await drydock("up", "--engine", "sim:", "--managers", "3", "--workers", "0", "--state-dir", folder)
-      await drydock("service", "create", "-d", "--name", "web", "--mode", "global", "nginx")
-      await drydock("service", "create", "-d", "--name", "stuck", "--constraint", "node.labels.gpu==yes", "nginx")
       const page = await browser.newPage({ serviceWorkers: "block" })
       await prepare(page)
+      await page.goto(served.url)
+      await page.getByRole("main").getByText("no manager answers").waitFor()
+      await drydock("up", "--engine", "sim:", "--managers", "3", "--workers", "0", "--state-dir", folder)
+      await page.locator(".health").waitFor()
+      await drydock("service", "create", "-d", "--name", "web", "--mode", "global", "nginx")
+      await drydock("service", "create", "-d", "--name", "stuck", "--constraint", "node.labels.gpu==yes", "nginx")
       await page.goto(`${served.url}0`)
       await page.getByRole("alert").getByText("the token in this address is wrong").waitFor()
       await page.goto(served.url)
@@ -648,11 +819,26 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
       await idle(page)
       expect(await page.getByRole("log").innerText()).not.toContain("can pull")
       await type(page, "clear; docker node demote manager2")
-      await page.getByRole("dialog", { name: "Demote node manager2?" }).waitFor()
+      await page.getByRole("dialog", { name: "Demote node manager2?" }).getByText("stops being a manager").waitFor()
       await click(page, "Cancel")
       await idle(page)
       await type(page, "clear")
-      await drydock("service", "rm", "one")
+      await drydock("service", "create", "-d", "--name", "two", "redis")
+      // The second click of a slow double click comes when the next question is open.
+      await page.evaluate(`new MutationObserver((_, observer) => {
+        const dialog = document.querySelector("[aria-label='Remove service two?']")
+        if (dialog === null) return
+        observer.disconnect()
+        window.clicked = new Promise((resolve) => setTimeout(() => resolve(dialog.querySelector(".main").click()), 450))
+      }).observe(document.body, { childList: true, subtree: true })`)
+      await type(page, "docker service rm one two")
+      await click(page, "Apply")
+      await page.getByRole("dialog", { name: "Remove service two?" }).waitFor()
+      await page.evaluate("window.clicked")
+      await click(page, "Cancel")
+      await idle(page)
+      await type(page, "clear")
+      await drydock("service", "rm", "two")
       await until(async () => (await drydock("node", "ps", "-q", "--filter", "name=one", "manager3")) === "")
 
       await page.getByRole("row", { name: "manager3" }).getByRole("button", { name: "Drain" }).click()
@@ -667,7 +853,7 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
       await printed(page, "cancelled: this request was not sent")
       await idle(page)
       await type(page, "docker swarm leave --force")
-      await page.getByRole("dialog").getByText("there is no dry run").waitFor()
+      await page.getByRole("dialog").getByText("leaves the swarm").waitFor()
       await click(page, "Cancel")
       await idle(page)
       await type(page, "docker swarm update --autolock")

@@ -79,7 +79,7 @@ describe("a lesson", () => {
         await until(() => isDone(lesson, scene(), progress))
         if (step.commands.length === 0) expect(isDone(lesson, scene(), { at }), "after a skipped step").toBe(false)
       }
-      runTest(await workbench.copy("passingTest"))
+      runTest((await workbench.copy("passingTest")).copy)
     },
   )
 
@@ -282,13 +282,116 @@ describe("the shell", () => {
   })
 })
 
+describe("a link", () => {
+  /** The run of a link, as JSON, and all that its dialog lists. */
+  async function linkOf({ workbench }: Visit, includesValues = false) {
+    const { text, lists, warnings } = await workbench.link(includesValues)
+    const run = await readLink(text)
+    if (typeof run === "string") throw new Error(run)
+    return { run, warnings, all: JSON.stringify([run, lists]), listed: Object.values(lists).flat().join("\n") }
+  }
+
+  it.each(["containers", "storage", "registry", "applications", "own-program"])(
+    "to the lesson %s needs no placeholder, because the page ships its text",
+    async (name) => {
+      const lesson = readLesson(name, readFileSync(`web/lessons/texts/${name}.md`, "utf8"))
+      const page = await visit(clusterOf(lesson), lesson.files)
+      const steps = lesson.steps.slice(0, { containers: 5, "own-program": 2 }[name])
+      for (const line of steps.flatMap(({ commands }) => commands))
+        await page.enter(line.replace("sleep 1", "sleep 0.1"))
+      const { warnings, listed, run } = await linkOf(page)
+      expect(warnings).toEqual([])
+      expect(listed).not.toContain("drydock.placeholder")
+      expect(run.acts?.[0]?.line).toBe(steps[0]?.commands[0])
+    },
+  )
+
+  it("has none of a build, a mount, a rotated config or a command, and repeats what is done with their IDs", async () => {
+    const stack = `services: { web: { image: nginx, configs: [own], secrets: [key] } }
+configs: { own: { file: own.conf } }
+secrets: { key: { file: key.txt } }`
+    const page = await visit(
+      { managers: 1, workers: 0 },
+      {
+        "app/Dockerfile": "FROM alpine\nENV A=tiger\nRUN echo tiger > /a\nCOPY tiger.sh /\nCMD sh /tiger.sh\n",
+        "app/tiger.sh": "sleep 1d # tiger",
+        "own.conf": "tiger",
+        "key.txt": "zebra-key",
+        "stack.yml": stack,
+      },
+    )
+    const id = (await page.enter("docker build -q app")).trim()
+    for (const line of [
+      `docker run -d --name one -v ./app:/tiger ${id.slice(7, 19)}`,
+      `docker tag ${id} app; docker service create -d --name app app`,
+      "docker stack deploy -d -c stack.yml shop",
+      "echo tiger2 > own.conf; docker stack deploy --rotate -c stack.yml shop",
+      "docker service scale -d shop_web=3",
+    ])
+      await page.enter(line)
+    const version = (await page.enter("docker config ls --format '{{.Name}}' | grep -F . | cut -d. -f2")).trim()
+    const { warnings, all, listed } = await linkOf(page)
+    expect(warnings).toEqual([])
+    expect(all).not.toMatch(new RegExp(`tiger|zebra|${id.slice(7, 19)}|${version}`))
+    expect(listed).toMatch(/# service update shop_web.*Env: A=hidden-\d+.*Image: nginx/s)
+
+    page.workbench.write({ "key.txt": "zebra-next" })
+    const whole = await linkOf(page, true)
+    expect(whole.warnings).toEqual([])
+    expect(whole.all).not.toContain("zebra")
+    expect(whole.listed).toMatch(/file tiger.sh: sleep 1d # tiger.*key.txt$/s)
+    expect(Object.keys(whole.run.files ?? {}).sort()).toEqual([
+      "app/Dockerfile",
+      "app/tiger.sh",
+      "own.conf",
+      "stack.yml",
+    ])
+  })
+
+  it("with values has no secret of a compose project, whether from a file or from a variable", async () => {
+    const project = `name: own
+services: { web: { image: nginx, environment: { MODE: tiger }, secrets: [{ source: a, target: /a }, b] } }
+secrets: { a: { file: a.txt }, b: { environment: B } }`
+    const page = await visit(
+      { managers: 0, workers: 1 },
+      { "compose.yaml": project, "a.txt": "zebra-a", ".env": "B=zebra-b\n" },
+    )
+    await page.enter("docker compose up -d; docker login -u me -p zebra-c; echo zebra-c > login.txt")
+    const { all, run } = await linkOf(page, true)
+    expect(all).toContain("MODE=tiger")
+    expect(all).not.toContain("zebra")
+    expect(Object.keys(run.files ?? {})).toEqual(["compose.yaml"])
+  })
+})
+
 describe("a copied session", () => {
+  it("as a rehearsal loses the database that the run has lost", async () => {
+    const page = await shop()
+    await page.enter("drydock machine crash $(docker service ps --format '{{.Node}}' shop_db)")
+    await page.workbench.step(60_000)
+    const { copy } = await page.workbench.copy("passingRehearsal")
+    expect(copy).toMatch(/- crash: node of db\.1\n.*- expect: \{ db: 0\/1[^#]*$/s)
+    expect(await (await visit({}, { "copy.yml": copy })).enter("drydock rehearse copy.yml")).toContain("✓ the run")
+  })
+
+  it("as a rehearsal that asserts nothing says so, and does not pass", async () => {
+    const page = await visit({})
+    // In an expectation, this name is that of the timeout.
+    await page.enter("docker service create --name within nginx")
+    const { copy, notice } = await page.workbench.copy("passingRehearsal")
+    expect([notice, copy]).toEqual(Array(2).fill(expect.stringContaining("asserts nothing")))
+    const elsewhere = await visit({}, { "copy.yml": copy })
+    expect(await elsewhere.enter("drydock rehearse copy.yml || echo failed")).toMatch(
+      /copy.yml:\d+.*expect.*failed\n$/s,
+    )
+  })
+
   it("is a passing test of plain library calls, where those give the same result", async () => {
     const page = await shop()
     await page.enter("drydock machine crash worker1; docker service scale -d shop_vote=3")
     await until(() => holds("shop_vote runs 3 tasks, and all services run", page))
     await page.workbench.step(60_000)
-    const text = await page.workbench.copy("passingTest")
+    const text = (await page.workbench.copy("passingTest")).copy
     expect(text).toContain('cluster.crash("worker1")')
     runTest(text)
   })
@@ -306,7 +409,10 @@ describe("a copied session", () => {
     }
     write("1.29")
     await enter(deploy.replace(" shop", " --dry-run shop"))
-    const [test, rehearsal] = [await workbench.copy("passingTest"), await workbench.copy("passingRehearsal")]
+    const [test, rehearsal] = [
+      (await workbench.copy("passingTest")).copy,
+      (await workbench.copy("passingRehearsal")).copy,
+    ]
     expect(test).toMatch(/cluster.deploy.*nginx:1.27.*cluster.deploy.*"TAG":"1.28".*"shop_web \w+ nginx:1.28"/s)
     expect(rehearsal).toMatch(/image: nginx:1.28.*# left out: docker stack deploy/s)
     expect(test + rehearsal).not.toContain("1.29")
@@ -321,8 +427,8 @@ describe("a copied session", () => {
   ])("passes in an empty folder after: %s", async (line) => {
     const { enter, workbench } = await shop()
     await enter(line)
-    runTest(await workbench.copy("passingTest"))
-    const text = await workbench.copy("passingRehearsal")
+    runTest((await workbench.copy("passingTest")).copy)
+    const text = (await workbench.copy("passingRehearsal")).copy
     expect(text).toContain("- expect: {")
     const elsewhere = await visit({}, { "copy.yml": text })
     expect(await elsewhere.enter("drydock rehearse copy.yml")).toContain("✓ the run of the page")

@@ -1,15 +1,16 @@
 import type { VNode } from "preact"
-import { useEffect, useMemo, useState } from "preact/hooks"
+import { useEffect, useLayoutEffect, useMemo, useState } from "preact/hooks"
+import type { Orchestrator } from "../../core/model/differences.ts"
 import { drydockVersion } from "../../core/version.ts"
 import votingApp from "../../examples/voting-app.yml?raw"
 import { releaseNames } from "../../sim/session/run.ts"
 import type { DashboardProps } from "../dashboard/dashboard.tsx"
+import { goToStep, holdsTime, isDone } from "../lessons/lesson.ts"
 import { LessonPanel } from "../lessons/lesson-panel.tsx"
 import { storyAddress } from "../page/address.ts"
-import { Frame, Refusal } from "../page/frame.tsx"
+import { Frame, isEmbedded, Refusal } from "../page/frame.tsx"
 import type { Scene } from "../simulation/scene.ts"
 import { Terminal } from "../terminal/terminal.tsx"
-import { Differences } from "./differences.tsx"
 import { Editor } from "./editor.tsx"
 import { deployLine, stackFile, stackName } from "./example.ts"
 import { Findings, Played } from "./findings.tsx"
@@ -19,6 +20,7 @@ import { Hosts } from "./hosts.tsx"
 import { ShareRun } from "./share-run.tsx"
 import { Timeline } from "./timeline.tsx"
 import { type ClusterSource, useCluster } from "./use-cluster.ts"
+import { Warnings } from "./warnings.tsx"
 
 /** A cluster on the stage, and beside it the desk: a lesson, the terminal and the files. */
 export function ClusterView(source: ClusterSource) {
@@ -38,6 +40,9 @@ export function ClusterView(source: ClusterSource) {
   } = useCluster(source)
   const [past, setPast] = useState<Scene>()
   const [chosen, choose] = useState<string>()
+  const [target, setTarget] = useState<Orchestrator>("swarm")
+  const [outage, setOutage] = useState<string>()
+  useLayoutEffect(() => client.on("outage", setOutage), [])
   const { run } = source.visit
   const [real, setReal] = useState<{ readonly Dashboard: (props: DashboardProps) => VNode }>()
   // Loaded on demand: the teaching page does not need it.
@@ -50,7 +55,7 @@ export function ClusterView(source: ClusterSource) {
       run && (
         <>
           <ShareRun client={client} isLesson={lesson !== undefined} />
-          <button type="button" onClick={startAnew}>
+          <button type="button" onClick={() => startAnew()}>
             Reset
           </button>
           {!lesson && (
@@ -69,7 +74,7 @@ export function ClusterView(source: ClusterSource) {
   if (opened instanceof Error || opened === "other")
     return (
       <Refusal reason={opened === "other" ? otherWay : `This cluster cannot be shown: ${opened.message}.`}>
-        <button type="button" onClick={startAnew}>
+        <button type="button" onClick={() => startAnew()}>
           Reset
         </button>{" "}
         {opened === "other" && (
@@ -83,7 +88,13 @@ export function ClusterView(source: ClusterSource) {
   if (present === undefined || opened === undefined || (present.facts && real === undefined))
     return (
       <Frame hasTerminal title={title}>
-        <main class="sentence">{run ? "Starting the machines …" : "Connecting to the cluster …"}</main>
+        <main class="sentence" aria-live="polite">
+          {outage
+            ? `✗ no manager answers: ${outage}. Trying again …`
+            : run
+              ? "Starting the machines …"
+              : "Connecting to the cluster …"}
+        </main>
       </Frame>
     )
   const scene = past ?? present
@@ -111,10 +122,17 @@ export function ClusterView(source: ClusterSource) {
     const replaces = await client.call("isExampleInTheWay", votingApp).catch(() => false)
     enter(replaces ? `docker stack rm ${stackName} && ${deployLine}` : deployLine)
   }
-  const rehearse = async () => {
+  const rehearse = async (as: Orchestrator) => {
+    setTarget(as)
     if (present.played) await play()
-    enter(`drydock rehearse --as drydock ${stackFile}`)
+    enter(`drydock rehearse --as ${as} ${stackFile}`)
   }
+  // In a step that holds the clock, time goes on only with the lesson.
+  const isHeld = lesson !== undefined && holdsTime(lesson, progress) && !present.played
+  const goOn =
+    isHeld && isDone(lesson, present, progress)
+      ? () => setProgress(goToStep(lesson, present, progress, progress.at + 1))
+      : undefined
   return (
     <Frame hasTerminal title={title} tools={tools}>
       <main class={`cluster ${scene.managers.length > 0 ? "" : "no-swarm"} ${lesson ? "taught" : ""}`}>
@@ -124,7 +142,7 @@ export function ClusterView(source: ClusterSource) {
               {warning}
             </p>
           )}
-          <Differences differences={run?.differences} />
+          {isEmbedded && <Warnings warnings={run?.warnings} />}
           {present.played && <Played finding={present.played} onBack={play} />}
           <Headline
             scene={scene}
@@ -135,29 +153,35 @@ export function ClusterView(source: ClusterSource) {
           />
           <Hosts scene={scene} chosen={chosen} onChoose={choose} />
           <HostActions name={chosen} scene={present} onCommand={enter} />
-          {present.speed !== undefined && <Timeline present={present} past={past} client={client} onPast={setPast} />}
+          {present.speed !== undefined && (
+            <Timeline present={present} past={past} client={client} onPast={setPast} isHeld={isHeld} onGoOn={goOn} />
+          )}
         </section>
         <section class="desk" aria-label="Commands">
+          {!isEmbedded && <Warnings warnings={run?.warnings} />}
           {lesson && (
             <LessonPanel
               lesson={lesson}
               scene={present}
               progress={progress}
               onGo={setProgress}
+              onRestart={startAnew}
               onCommand={enter}
               commandLine={commandLine}
               onGoal={(goal) => client.call("setGoal", goal).catch(setOpened)}
               onClock={(settings) => client.call("setClock", settings)}
             />
           )}
-          <Terminal commandLine={commandLine} isPaused={present.speed === 0} />
-          <Findings found={found} played={present.played} onPlay={play} />
+          <Terminal commandLine={commandLine} isPaused={present.speed === 0} isHeld={isHeld} />
+          <Findings found={found} played={present.played} onPlay={play} target={target} onRehearse={rehearse} />
           <Editor
             files={files}
             isOpen={lesson ? lesson.steps[progress.at]?.showsFiles === true : found.length === 0 && run !== undefined}
             onEdit={edit}
             onDeploy={run && deploy}
-            onRehearse={rehearse}
+            target={target}
+            onTarget={setTarget}
+            onRehearse={() => rehearse(target)}
           />
           {!lesson && <Events scene={scene} />}
         </section>

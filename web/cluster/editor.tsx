@@ -1,6 +1,10 @@
 import { useRef, useState } from "preact/hooks"
+import type { Orchestrator } from "../../core/model/differences.ts"
 import type { Files } from "../platform/files.ts"
 import { stackFile } from "./example.ts"
+
+/** The orchestrators that a rehearsal can test. */
+export const targets: Readonly<Record<Orchestrator, string>> = { swarm: "Docker Swarm", drydock: "Drydock" }
 
 interface EditorProps {
   readonly files: Files
@@ -8,11 +12,13 @@ interface EditorProps {
   readonly onEdit: (changed: Files) => void
   /** Undefined for a cluster elsewhere: only the one in the page takes a deployment with one click. */
   readonly onDeploy: (() => void) | undefined
+  readonly target: Orchestrator
+  readonly onTarget: (target: Orchestrator) => void
   readonly onRehearse: () => void
 }
 
 /** The files that the terminal sees. Each key saves. */
-export function Editor({ files, isOpen, onEdit, onDeploy, onRehearse }: EditorProps) {
+export function Editor({ files, isOpen, onEdit, onDeploy, target, onTarget, onRehearse }: EditorProps) {
   const names = Object.keys(files)
   const [chosen, choose] = useState("")
   const numbers = useRef<HTMLDivElement>(null)
@@ -64,6 +70,17 @@ export function Editor({ files, isOpen, onEdit, onDeploy, onRehearse }: EditorPr
             >
               Rehearse
             </button>
+            <select
+              aria-label="Orchestrator to rehearse"
+              value={target}
+              onChange={({ currentTarget }) => onTarget(currentTarget.value as Orchestrator)}
+            >
+              {Object.entries(targets).map(([value, title]) => (
+                <option key={value} value={value}>
+                  on {title}
+                </option>
+              ))}
+            </select>
           </>
         )}
       </div>

@@ -1,4 +1,6 @@
 import type { Found } from "../../cli/cli.ts"
+import type { Orchestrator } from "../../core/model/differences.ts"
+import { targets } from "./editor.tsx"
 
 interface FindingsProps {
   /** What the last rehearsal has found. */
@@ -6,11 +8,15 @@ interface FindingsProps {
   /** The one that is shown now. */
   readonly played: Found | undefined
   readonly onPlay: (index: number) => void
+  /** The orchestrator that the button Rehearse tests. */
+  readonly target: Orchestrator
+  readonly onRehearse: (target: Orchestrator) => void
 }
 
 /** What a rehearsal has found, to be seen with one's own eyes. */
-export function Findings({ found, played, onPlay }: FindingsProps) {
+export function Findings({ found, played, onPlay, target, onRehearse }: FindingsProps) {
   if (found.length === 0) return null
+  const other = target === "swarm" ? "drydock" : "swarm"
   return (
     <section class="panel findings" aria-label="Findings">
       <h2>See it happen</h2>
@@ -24,6 +30,9 @@ export function Findings({ found, played, onPlay }: FindingsProps) {
           </li>
         ))}
       </ul>
+      <button type="button" onClick={() => onRehearse(other)}>
+        Rehearse on {targets[other]}
+      </button>
     </section>
   )
 }

@@ -8,6 +8,10 @@ interface TimelineProps {
   readonly past: Scene | undefined
   readonly client: WorkbenchClient
   readonly onPast: (scene: Scene | undefined) => void
+  /** Whether a lesson holds the clock. Its next steps need the cluster as it is now. */
+  readonly isHeld: boolean
+  /** Goes to the lesson's next step. Undefined until this one is done. */
+  readonly onGoOn: (() => void) | undefined
 }
 
 const speeds = [0.01, 0.1, 0.5, 1, 2, 5, 20]
@@ -41,7 +45,7 @@ function apart(marks: Scene["marks"], distance_ms: number): Scene["marks"] {
 }
 
 /** The clock: pause, step, speed, and back to any moment that was. */
-export function Timeline({ present, past, client, onPast }: TimelineProps) {
+export function Timeline({ present, past, client, onPast, isHeld, onGoOn }: TimelineProps) {
   const [speed, setSpeed] = useState("auto")
   /** The past is computed by a replay: of all moments that a drag asks for meanwhile, only the last is. */
   const seeking = useRef<{ at?: number | undefined; isBusy?: boolean }>({}).current
@@ -73,23 +77,29 @@ export function Timeline({ present, past, client, onPast }: TimelineProps) {
     }
     seeking.isBusy = false
   }
-  const toggle = () => void client.call("setClock", { isPaused: !isPaused, isHeld: false })
+  const toggle = () => (isHeld ? onGoOn?.() : void client.call("setClock", { isPaused: !isPaused }))
+  const isLocked = isHeld && !past
   const skip = (span_ms: number) => (past ? goTo((seeking.at ?? past.now) + span_ms) : client.call("step", span_ms))
   useKeys({ Space: toggle })
   return (
     <section class="timeline" aria-label="Time">
-      <button type="button" class={past || isPaused ? "main" : ""} onClick={past ? () => goTo() : toggle}>
+      <button
+        type="button"
+        class={past || isPaused ? "main" : ""}
+        disabled={isLocked && !onGoOn}
+        onClick={past ? () => goTo() : toggle}
+      >
         {past ? "Back to now" : isPaused ? "Go on" : "Pause"}
       </button>
       <button
         type="button"
-        disabled={past !== undefined}
+        disabled={past !== undefined || isHeld}
         onClick={() => client.call("step", "message")}
         title="To the next vote or entry that arrives"
       >
         Step
       </button>
-      <button type="button" onClick={() => skip(1_000)}>
+      <button type="button" disabled={isLocked} onClick={() => skip(1_000)}>
         +1 s
       </button>
       <select

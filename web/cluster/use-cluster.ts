@@ -2,7 +2,8 @@ import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks"
 import type { Found } from "../../cli/cli.ts"
 import { drydockVersion } from "../../core/version.ts"
 import type { Run } from "../../sim/session/run.ts"
-import { type Lesson, leaveStep, type Progress } from "../lessons/lesson.ts"
+import { holdsTime, type Lesson, leaveStep, type Progress } from "../lessons/lesson.ts"
+import { lessonAddress } from "../page/address.ts"
 import { keepOffline } from "../page/offline.ts"
 import type { Files } from "../platform/files.ts"
 import { WorkbenchClient } from "../simulation/client.ts"
@@ -36,7 +37,7 @@ export function useCluster({ hash, visit, token = "", deploys, lesson }: Cluster
   const [files, setFiles] = useState(visit.files)
   const [found, setFound] = useState<ReadonlyArray<Found>>([])
   const [progress, setProgress] = useState<Progress>(visit.progress ?? { at: 0 })
-  const isHeld = lesson?.steps[progress.at]?.holdsTime === true
+  const isHeld = lesson !== undefined && holdsTime(lesson, progress)
   const kept = useRef({
     isWanted: true,
     now: 0,
@@ -52,13 +53,13 @@ export function useCluster({ hash, visit, token = "", deploys, lesson }: Cluster
     const { isWanted, now, entries, acts, profile, edits } = kept
     const isRedone = opened === "redone"
     if (!visit.run || !isWanted || !(isRedone || opened === "same")) return true
-    const { options, program = "", differences } = visit.run
+    const { options, program = "", warnings } = visit.run
     const last = entries.at(-1)?.at ?? options.start
     const run = {
       options,
       entries,
       acts,
-      differences,
+      warnings,
       program: isRedone ? program : drydockVersion,
       from: Math.max(last, Math.min(now, last + quiet_ms_max)),
     }
@@ -125,10 +126,11 @@ export function useCluster({ hash, visit, token = "", deploys, lesson }: Cluster
     edit(kept.edits)
     kept.edits = undefined
   }, [isBehind])
-  const startAnew = () => {
+  /** Forgets the visit. A lesson starts again at `step`, which counts from 1. */
+  const startAnew = (step?: number) => {
     kept.isWanted = false
     keepVisit(hash, undefined)
-    if (lesson) history.replaceState(null, "", hash)
+    if (lesson) history.replaceState(null, "", lessonAddress(lesson.name, step))
     location.reload()
   }
   return { client, commandLine, scene, opened, setOpened, files, edit, found, progress, setProgress, startAnew }

@@ -1,4 +1,4 @@
-import { familiarName } from "../../core/image-name.ts"
+import { repositoryOf } from "../../core/image-name.ts"
 import { stackNameOf } from "../../core/model/stack.ts"
 import { quorumOf } from "../../nodes/protocol/quorum.ts"
 import type { ManagerView } from "../../nodes/protocol/status.ts"
@@ -88,7 +88,7 @@ const swarmSentences: ReadonlyArray<Sentence> = [
   [
     /^the service (\S+) has the image (\S+)$/,
     ({ services }, name, image = "") =>
-      services.some((one) => one.name === name && familiarName(one.image) === familiarName(image)),
+      services.some((one) => one.name === name && repositoryOf(one.image) === repositoryOf(image)),
   ],
   [/^the stack (\S+) runs$/, stackRuns],
   [

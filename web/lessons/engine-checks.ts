@@ -10,6 +10,10 @@ const hostsUp = ({ world }: Evidence): ReadonlyArray<Host> => world.hosts.filter
 const container = (now: Evidence, name = "", passes: (found: SimulatedContainer, host: Host) => boolean): boolean =>
   hostsUp(now).some((host) => host.engine.containers().some((one) => one.Name === name && passes(one, host)))
 
+/** A host's containers, or only those of a compose project. */
+const containersOf = ({ engine }: Host, project: string | undefined): ReadonlyArray<SimulatedContainer> =>
+  engine.containers().filter(({ Request }) => !project || Request.labels["com.docker.compose.project"] === project)
+
 const runs = ({ State }: SimulatedContainer): boolean => State.Status === "running"
 const contains = (entry: Entry | undefined, text = ""): boolean => entry?.type === "file" && entry.data.includes(text)
 
@@ -54,12 +58,18 @@ export const engineSentences: ReadonlyArray<Sentence> = [
       }),
   ],
   [
-    /^(\d+) containers run$/,
-    (now, count) => hostsUp(now).flatMap(({ engine }) => engine.containers().filter(runs)).length === Number(count),
+    /^(\S+) runs an image with "(.+)" in (\S+)$/,
+    (now, name, text, path) =>
+      container(now, name, (one, host) => runs(one) && contains(entryOfImage(host, one.ImageID, path), text)),
   ],
   [
-    /^no container is left$/,
-    ({ world }) => world.hosts.every((host) => host.running && host.engine.containers().length === 0),
+    /^(\d+) containers of (\S+) run$/,
+    (now, count, project) =>
+      hostsUp(now).flatMap((host) => containersOf(host, project).filter(runs)).length === Number(count),
+  ],
+  [
+    /^no container(?: of (\S+))? is left$/,
+    ({ world }, project) => world.hosts.every((host) => host.running && containersOf(host, project).length === 0),
   ],
   [
     /^the page of (\S+) says "(.+)"$/,
@@ -79,10 +89,6 @@ export const engineSentences: ReadonlyArray<Sentence> = [
   [
     /^the image (\S+) has the file (\S+)$/,
     (now, name, path) => hostsUp(now).some((host) => contains(entryOfImage(host, name, path))),
-  ],
-  [
-    /^the image (\S+) has "(.+)" in (\S+)$/,
-    (now, name, text, path) => hostsUp(now).some((host) => contains(entryOfImage(host, name, path), text)),
   ],
   [
     /^the page in the image (\S+) says "(.+)"$/,

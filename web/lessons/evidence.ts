@@ -20,6 +20,8 @@ export interface ApiRequest {
   readonly method: string
   readonly path: string
   readonly query: URLSearchParams
+  /** The arguments of the docker command that has sent the request. Many commands send the same requests. */
+  readonly command: string
 }
 
 /** Something that has happened in the cluster, and that its state may not show afterwards. */

@@ -7,12 +7,13 @@ import { type Checks, checksOf } from "./checks.ts"
 import type { Happening } from "./evidence.ts"
 import type { Goal } from "./lesson.ts"
 
-/** Decides whether the goal of a lesson's step is reached. It looks at the cluster, and never at the terminal. */
+/** Decides whether the goal of a lesson's step is reached. It looks at the cluster and its requests, and never at output. */
 export class Judge implements Observer {
   readonly #world: World
   #step: { readonly goal: Goal; readonly checks: Checks; tally: Tally } | undefined
   /** Uses of files wait for the next verdict: a program that creates a file also misses it first. */
   readonly #waiting: Array<Happening> = []
+  readonly #commands = new WeakMap<Request, string>()
 
   constructor(world: World) {
     this.#world = world
@@ -36,9 +37,20 @@ export class Judge implements Observer {
     return { at: goal.at, tally, isReached: hasHappened && checks.present.every((holds) => holds(evidence)) }
   }
 
-  onRequest(host: Host, { method, url }: Request): (response: Response) => void {
+  onCommand(request: Request, args: ReadonlyArray<string>): void {
+    this.#commands.set(request, args.join(" "))
+  }
+
+  onRequest(host: Host, sent: Request): (response: Response) => void {
+    const { method, url } = sent
     const { pathname, searchParams: query } = new URL(url)
-    const request = { host, method, path: pathname.replace(/^\/v[\d.]+(?=\/)/, ""), query }
+    const request = {
+      host,
+      method,
+      path: pathname.replace(/^\/v[\d.]+(?=\/)/, ""),
+      query,
+      command: this.#commands.get(sent) ?? "",
+    }
     this.#count({ type: "request", ...request })
     return ({ status }) => this.#count({ type: "response", status, ...request })
   }

@@ -5,13 +5,15 @@ import type { ClockSettings } from "../simulation/clock.ts"
 import type { Scene } from "../simulation/scene.ts"
 import type { CommandLine } from "../terminal/command-line.ts"
 import { focusPrompt } from "../terminal/terminal.tsx"
-import { beginStep, type Goal, goalOf, isDone, type Lesson, leaveStep, type Progress } from "./lesson.ts"
+import { type Goal, goalOf, goToStep, holdsTime, isDone, type Lesson, type Progress } from "./lesson.ts"
 
 interface LessonPanelProps {
   readonly lesson: Lesson
   readonly scene: Scene
   readonly progress: Progress
   readonly onGo: (progress: Progress) => void
+  /** Starts the lesson again at a step, which counts from 1. */
+  readonly onRestart: (step: number) => void
   readonly onCommand: (line: string) => void
   readonly commandLine: CommandLine
   readonly onGoal: (goal: Goal) => void
@@ -23,15 +25,16 @@ const catchingUpSpeed = 10
 
 /** A step of a lesson. It says "done" for as long as what it asks for is so, and for good once it is left like that. */
 export function LessonPanel(props: LessonPanelProps) {
-  const { lesson, scene, progress, commandLine, onGo, onCommand, onGoal, onClock } = props
+  const { lesson, scene, progress, commandLine, onGo, onRestart, onCommand, onGoal, onClock } = props
   const { name, steps } = lesson
   const { at, goal = at } = progress
   const step = steps[at]
   const done = isDone(lesson, scene, progress)
   const isBehind = at < goal
-  const progressAt = (next: number): Progress => beginStep(next, scene, leaveStep(lesson, scene, progress))
+  const progressAt = (next: number): Progress => goToStep(lesson, scene, progress, next)
+  const isHeld = holdsTime(lesson, progress)
   useLayoutEffect(() => void onGoal(goalOf(lesson, progress)), [step])
-  useLayoutEffect(() => void onClock({ isHeld: step?.holdsTime === true }), [step])
+  useLayoutEffect(() => void onClock(isHeld ? { isHeld, isPaused: false } : { isHeld }), [isHeld])
   useLayoutEffect(() => history.replaceState(null, "", lessonAddress(name, goal + 1)), [goal])
   useLayoutEffect(() => {
     if (isBehind) onClock({ speed: catchingUpSpeed, isPaused: false })
@@ -46,7 +49,10 @@ export function LessonPanel(props: LessonPanelProps) {
   if (step === undefined) return null
   const next = following(name)
   const go = (to: number) => {
-    onGo(progressAt(to))
+    // The moment that such a step needs is over, once the clock has run in a later one.
+    const isMissed = to < at && !isHeld && steps[to]?.holdsTime && !progress.attempts?.[to]?.isFinished
+    if (isMissed && confirm("The clock has run on. Start the lesson again at that step?")) onRestart(to + 1)
+    else onGo(progressAt(to))
     focusPrompt()
   }
   return (

@@ -105,6 +105,28 @@ export const beginStep = (at: number, { managers }: Scene, { attempts }: Progres
   attempts: { [at]: { formerLeader: leaderOf(managers)?.name }, ...attempts },
 })
 
+/** Leaves the current step for another. */
+export const goToStep = (lesson: Lesson, scene: Scene, progress: Progress, at: number): Progress =>
+  beginStep(at, scene, leaveStep(lesson, scene, progress))
+
+/** Whether the clock is held: in such a step, and while the learner looks back from one that is finished. */
+export function holdsTime({ steps }: Lesson, { at, attempts = {} }: Progress): boolean {
+  const isWaiting = (later: number): boolean =>
+    attempts[later]?.isFinished === true &&
+    steps.every((step, next) => next <= later || step.holdsTime || !attempts[next])
+  return steps.some((step, i) => step.holdsTime && (i === at || (i > at && isWaiting(i))))
+}
+
+/** Whether the learner has typed or clicked a command, which the page has not run by itself to reach a link's step. */
+export function hasWorked(
+  { steps }: Lesson,
+  history: ReadonlyArray<string> = [],
+  { goal = 0 }: Progress = { at: 0 },
+): boolean {
+  const automatic = steps.slice(0, goal).flatMap(({ commands }) => commands)
+  return history.some((line) => !automatic.includes(line))
+}
+
 /** The goal of the current step. One with commands is not done by a state that the learner has found there. */
 export function goalOf({ steps }: Lesson, { at, attempts }: Progress): Goal {
   const { until = "", commands = [] } = steps[at] ?? {}

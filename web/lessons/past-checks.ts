@@ -41,7 +41,9 @@ function hasMissed({ action, tree, path }: Of<"file">, file: string): boolean {
 const isVolume = (owner: FileOwner, name = ""): boolean => owner.type === "volume" && owner.name === name
 
 /** Whether a request changes a service. An update begins by reading the spec, which unlike `inspect` and `logs` asks for no defaults. */
-function changesService({ method, path, query }: ApiRequest): boolean {
+function changesService({ method, path, query, command }: ApiRequest): boolean {
+  // The first requests of these commands only read.
+  if (/\bstack (deploy|up|rm|remove|down|rollback)\b/.test(command)) return true
   if (!/^\/(drydock\/)?(services|stacks)\//.test(path)) return false
   return method !== "GET" || /^(false|0)$/.test(query.get("insertDefaults") ?? "")
 }
@@ -53,7 +55,15 @@ export const pastSentences: ReadonlyArray<PastSentence> = [
     // The timeline reads the past by itself.
     () => [(one) => one.type === "page" || (one.type === "request" && one.path !== "/drydock/sim/history")],
   ],
-  [/^you have listed the nodes$/, () => [on("response", ({ path, status }) => status === 200 && path === "/nodes")]],
+  [
+    /^you have listed the nodes$/,
+    () => [
+      on(
+        "response",
+        ({ path, status, command }) => status === 200 && path === "/nodes" && /\bnode (ls|list)\b/.test(command),
+      ),
+    ],
+  ],
   [
     /^the swarm has refused to change a service$/,
     () => [

@@ -20,6 +20,26 @@ export function useKeys(actions: Readonly<Record<string, () => void>>): void {
 }
 
 const root = document.documentElement
+const query = new URLSearchParams(location.search)
+
+/** Whether the page is a frame in somebody's slides. */
+export const isEmbedded: boolean = query.has("embed")
+
+const themeKey = "drydock theme"
+
+/** Gives the page the form that its address asks for, and otherwise the theme that the user has last chosen. */
+export function dressPage(): void {
+  root.classList.toggle("embedded", isEmbedded)
+  const wear = (wanted: string | null) => {
+    if (wanted === "light" || wanted === "dark") root.style.colorScheme = wanted
+  }
+  try {
+    wear(localStorage.getItem(themeKey))
+  } catch {
+    // The browser forbids storage, as in some frames.
+  }
+  wear(query.get("theme"))
+}
 
 /** Shows the stage alone, on the whole screen where the browser allows that. */
 function present(isOn: boolean): void {
@@ -32,6 +52,11 @@ function switchTheme(): void {
   const { colorScheme } = root.style
   const isDark = colorScheme ? colorScheme === "dark" : matchMedia("(prefers-color-scheme: dark)").matches
   root.style.colorScheme = isDark ? "light" : "dark"
+  try {
+    localStorage.setItem(themeKey, root.style.colorScheme)
+  } catch {
+    // Then the theme lasts until the page is reloaded.
+  }
 }
 
 interface FrameProps {

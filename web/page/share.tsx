@@ -15,8 +15,8 @@ export interface Shared {
 export interface Offer {
   /** What the user has to see of it first. */
   readonly preview?: ComponentChildren
-  /** The whole address, as the user has left it. `differing`: the services that end differently for its recipient. */
-  readonly link: () => Promise<{ readonly address: string; readonly differing?: ReadonlyArray<string> | undefined }>
+  /** The whole address, as the user has left it. `differs`: its recipient gets another run. */
+  readonly link: () => Promise<{ readonly address: string; readonly differs?: boolean }>
 }
 
 interface ShareProps {
@@ -52,8 +52,8 @@ export function Share({ what, offer, more }: ShareProps) {
   const withLink = (label: string, give: (address: string, seen: string) => Promise<Shared>) => async () => {
     const { preview, link } = await offer()
     const make = async (): Promise<Shared> => {
-      const { address, differing } = await link()
-      return give(address, differing ? `this ${what}, except for ${differing.join(", ")}` : `this ${what}`)
+      const { address, differs } = await link()
+      return give(address, differs ? `this ${what}, and how it differs from yours` : `this ${what}`)
     }
     return preview ? { show: preview, next: { label, make } } : make()
   }

@@ -41,7 +41,12 @@ export async function docker(
 ): Promise<number> {
   const hostOf = (flag: string): string =>
     /^(?:tcp:\/\/)?([^:/]*)/.exec(flag || (streams.env.DOCKER_HOST ?? ""))?.[1] ?? ""
-  const connect = (flag: string): Cli => {
+  const connect = (flag: string, options?: { readonly context?: unknown }): Cli => {
+    const context = options?.context || (flag || streams.env.DOCKER_HOST ? "" : streams.env.DOCKER_CONTEXT)
+    if (context && context !== "default")
+      throw new CliError(
+        `context "${context}": context not found. This page has no other contexts: choose a host with -H`,
+      )
     const name = hostOf(flag)
     const send: Handler = async (request) => {
       if (streams.hasEnded()) throw new CliError("")
@@ -51,7 +56,7 @@ export async function docker(
         throw new CliError(`cannot connect: ${message}`)
       })
     }
-    const engine = engineOf(cluster.guarded(send), (path, options) => cluster.hijack(name, path, options))
+    const engine = engineOf(cluster.guarded(send, args), (path, options) => cluster.hijack(name, path, options))
     const sleep = (span_ms: number) => new Promise<void>((resolve) => setTimeout(resolve, span_ms))
     return {
       ...streams,

@@ -26,10 +26,10 @@ const help = `This is a shell with pipes, variables, loops, files and busybox's 
   docker node ls
   docker service ps shop_vote | grep Running
   docker -H worker1 ps
-  docker run -it busybox
+  docker run -it --rm busybox
   curl localhost:5000
   drydock machine crash $leader
-  drydock rehearse --as drydock docker-stack.yml
+  drydock rehearse --as swarm docker-stack.yml
 
 docker --help lists all commands. Tab completes, ctrl-C interrupts, and ctrl-P ctrl-Q leaves a container.
 `

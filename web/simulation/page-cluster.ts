@@ -32,6 +32,8 @@ export type Fidelity = "same" | "redone" | "other"
 
 /** Is told what the terminal asks of a cluster. */
 export interface Observer {
+  /** Called before a docker command sends a request. */
+  onCommand(request: Request, args: ReadonlyArray<string>): void
   /** Called before a host's API gets a request. The returned function is called with its response. */
   onRequest(host: Host, request: Request): (response: Response) => void
   onVisit(port: number, response: AppResponse): void
@@ -191,9 +193,12 @@ export class PageCluster {
     return answer
   }
 
-  /** A simulated cluster takes every request without asking. */
-  guarded(handler: Handler): Handler {
-    return handler
+  /** The handler for the requests of one command. A simulated cluster takes every request without asking. */
+  guarded(handler: Handler, args: ReadonlyArray<string>): Handler {
+    return (request) => {
+      this.observer?.onCommand(request, args)
+      return handler(request)
+    }
   }
 
   /** By its name; the first manager that is up, and if possible not cut off, when the name is empty. */
@@ -220,11 +225,19 @@ export class PageCluster {
   }
 }
 
+/** A line for each image or volume. More than three are counted, or they would not fit on the host's card. */
+const linesOf = (kind: string, names: ReadonlyArray<string> = []): ReadonlyArray<string> =>
+  names.length > 3 ? [`${names.length} ${kind}s`] : names.map((name) => `${kind} ${name}`)
+
 const storedOn = (host: Host | undefined): ReadonlyArray<string> => [
-  ...(host?.engine.images() ?? []).flatMap(({ References }) =>
-    References.map((tag) => `image ${tag.replace(/:latest$/, "")}`),
+  ...linesOf(
+    "image",
+    host?.engine.images().flatMap(({ References }) => References.map((tag) => tag.replace(/:latest$/, ""))),
   ),
-  ...(host?.engine.volumes() ?? []).map(({ Name }) => `volume ${Name.replace(/^([0-9a-f]{12})[0-9a-f]{52}$/, "$1")}`),
+  ...linesOf(
+    "volume",
+    host?.engine.volumes().map(({ Name }) => Name.replace(/^([0-9a-f]{12})[0-9a-f]{52}$/, "$1")),
+  ),
 ]
 
 /** `withTasks`: no manager is there to tell of them. */

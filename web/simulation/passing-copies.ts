@@ -10,11 +10,18 @@ import type { PageCluster } from "./page-cluster.ts"
 
 // What is copied must pass as it is, in an empty folder. So it is tried before it is handed out.
 
+/** The text for the clipboard, and what the user is told about it. */
+export interface Copy {
+  readonly copy: string
+  readonly notice: string
+}
+
 /** A test with a call for each command, if that comes to the same end as the page did; otherwise one that repeats each input. */
-export function passingTest(run: Run, cluster: PageCluster): string {
+export function passingTest(run: Run, cluster: PageCluster): Copy {
   const played = { ...run.options, acts: run.acts ?? [], end: cluster.scene() }
   const outcome = outcomeOf(cluster.simulation)
-  return endsAlike(played, cluster.simulation) ? asTest(played, outcome) : asReplayingTest(run, outcome)
+  const copy = endsAlike(played, cluster.simulation) ? asTest(played, outcome) : asReplayingTest(run, outcome)
+  return { copy, notice: "Copied, with your files and secrets: a test for drydock/sim" }
 }
 
 function endsAlike(played: Played, shown: Simulation): boolean {
@@ -50,7 +57,7 @@ const trialFile = "/tmp/copy/rehearsal.yml"
 const corrections_max = 20
 
 /** A stack file with the run as its test. What a rehearsal cannot do, or finds otherwise, is left as a comment. Throws why there is none. */
-export async function passingRehearsal({ options, acts = [] }: Run, cluster: PageCluster): Promise<string> {
+export async function passingRehearsal({ options, acts = [] }: Run, cluster: PageCluster): Promise<Copy> {
   const end = cluster.scene()
   if (end.services.length === 0)
     throw new Error("A rehearsal needs services and a working manager: copy this run as a test")
@@ -64,20 +71,60 @@ export async function passingRehearsal({ options, acts = [] }: Run, cluster: Pag
   )
   const renamed = acts.map((act) => ({ ...act, line: act.line.replace(/\S+$/, (word) => names.get(word) ?? word) }))
   const services = [...new Map(end.services.map((service) => [bare(service.name), service])).values()]
-  const settings = asRehearsal({
+  const written = asRehearsal({
     seed: options.seed,
     managers,
     workers,
     acts: renamed,
     end: { ...end, services },
   })
+  const settings = withLostNodes(written, cluster.simulation, names)
   // The deployed file may need others, and a link has none. Then images and replicas have to do.
   for (const text of new Set([await asOneFile(lastDeploy(acts)?.deployed, cluster), ""])) {
     const stack = stackWith(text, services)
     const passing = stack && (await corrected(`${stack}\nx-rehearsal:\n${settings.replace(/^(?=.)/gm, "  ")}`, cluster))
-    if (passing) return passing
+    if (passing) return withNotice(passing)
   }
   throw new Error("A rehearsal cannot repeat this run: copy it as a test")
+}
+
+/**
+ * Names a crashed node after the replica that waits for it, such as a database with its data there. A rehearsal may place
+ * that replica on another node.
+ */
+function withLostNodes(settings: string, cluster: Simulation, names: ReadonlyMap<string, string>): string {
+  const store = cluster.world.bestStore()
+  const slotOf = ({ ServiceID, Slot }: { readonly ServiceID: string; readonly Slot?: number }): string =>
+    `${bare(store?.get("services", ServiceID)?.Spec.Name)}.${Slot}`
+  const running = new Set(runningTasks(cluster).map(slotOf))
+  const lost = new Map<string, string>()
+  for (const task of store?.all("tasks") ?? []) {
+    const host = cluster.world.host(task.NodeID ?? "")
+    if (host?.running === false && task.Slot !== undefined && !running.has(slotOf(task)))
+      lost.set(names.get(host.name) ?? host.name, slotOf(task))
+  }
+  // Only the last fault of a node is the one that lasts.
+  return settings.replace(/(?<=- (?:crash|stop): )([\w.-]+)$(?!.*: \1$)/gms, (host) =>
+    lost.has(host) ? `node of ${lost.get(host)}` : host,
+  )
+}
+
+/** A rehearsal without an expectation would pass whatever happens. An empty one makes `drydock rehearse` refuse it. */
+function withNotice(file: string): Copy {
+  const expectation = /\n +- expect: (.*)\n*$/.exec(file)?.[1]
+  if (expectation !== undefined) {
+    const caveat = expectation.includes("# in the page") ? ". It ends differently than this run: see its comments" : ""
+    return { copy: file, notice: `Copied: your stack, with a test for drydock rehearse on Drydock${caveat}` }
+  }
+  const missing = [
+    "# This test asserts nothing: a rehearsal cannot confirm how the run has ended in the page.",
+    "# It fails until you write what to expect.",
+    "- expect: {}",
+  ]
+  return {
+    copy: `${file}${missing.map((line) => `      ${line}\n`).join("")}`,
+    notice: "Copied, but this rehearsal asserts nothing: it fails until you write what to expect",
+  }
 }
 
 /** The text of a deploy. Several files are merged, and variables replaced. Empty if it is not known. */

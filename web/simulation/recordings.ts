@@ -2,7 +2,6 @@ import * as Result from "effect/Result"
 import { drydockVersion } from "../../core/version.ts"
 import { RecordingWriter, readRecording } from "../../sim/session/recording.ts"
 import { type Run, runOfRecording } from "../../sim/session/run.ts"
-import { StandIns } from "../../sim/session/sharing/stand-ins.ts"
 
 /** A run as `drydock sim --record` writes it, for `drydock watch --replay`. It has the contents of secrets. */
 export function recordingOf({ options, entries, end }: Run): string {
@@ -16,19 +15,6 @@ export function runOf(text: string): Run {
   const read = readRecording(text)
   if (Result.isFailure(read)) throw new Error(`line ${read.failure.line}: ${read.failure.message}`)
   return runOfRecording(read.success)
-}
-
-export interface Link {
-  /** The part of the address after "#". */
-  readonly text: string
-  /** The words that it has no more, unless they were put back, and their stand-ins. */
-  readonly standIns: ReadonlyMap<string, string>
-}
-
-export async function linkOf(run: Run, putBack: ReadonlyArray<string>): Promise<Link> {
-  const { runToLink } = await import("../../sim/session/run-link.ts")
-  const standIns = new StandIns(putBack)
-  return { text: await runToLink(run, standIns), standIns: standIns.listed }
 }
 
 /** The run of a recorded scenario, to be shown from shortly before it begins. */

@@ -6,7 +6,7 @@ import type { HttpResult } from "../../sim/ports/exchange.ts"
 import { leaderOf } from "../cluster/narration.ts"
 import type { Question } from "../dashboard/effects.ts"
 import type { Facts } from "../dashboard/facts.ts"
-import { RemoteStage } from "./remote-stage.ts"
+import { poll_ms, RemoteStage } from "./remote-stage.ts"
 import type { Scene } from "./scene.ts"
 
 /** What only a real cluster needs. It is loaded when one is shown. */
@@ -30,12 +30,16 @@ export class RemoteCluster {
     this.#scene = this.#sceneOf(status)
   }
 
-  /** `confirm` is asked before each request that would change a real cluster. */
-  static async connect(token: string, confirm: (question: Question) => Promise<boolean>): Promise<RemoteCluster> {
-    const handler = handlerOf(token)
-    const status = await statusOf(handler).catch((error: Error) =>
-      statusOf(handler, "/last-status").catch(() => Promise.reject(error)),
-    )
+  /**
+   * Connects once a manager answers, and calls `onOutage` until then. `confirm` is asked before each request that would
+   * change a real cluster.
+   */
+  static async connect(
+    token: string,
+    confirm: (question: Question) => Promise<boolean>,
+    onOutage: (why: string) => void,
+  ): Promise<RemoteCluster> {
+    const status = await firstStatus(handlerOf(token), onOutage)
     if (status.simulation) return new RemoteCluster(token, status, undefined)
     const { dashboardFacts } = await import("../dashboard/facts.ts")
     const { guarded } = await import("../dashboard/guard.ts")
@@ -98,13 +102,32 @@ const handlerOf =
     return fetch(target, { method: request.method, headers, signal: request.signal, ...(body?.byteLength && { body }) })
   }
 
+/** The page's server is there, but has no status from a manager. */
+class Outage extends Error {}
+
+/** The present status, or else the last one that the page's server has seen. Without either, it keeps asking. */
+async function firstStatus(handler: Handler, onOutage: (why: string) => void): Promise<ClusterStatus> {
+  for (;;) {
+    try {
+      return await statusOf(handler).catch((error: Error) =>
+        statusOf(handler, "/last-status").catch(() => Promise.reject(error)),
+      )
+    } catch (error) {
+      if (!(error instanceof Outage)) throw error
+      onOutage(error.message)
+      await new Promise((resolve) => setTimeout(resolve, poll_ms))
+    }
+  }
+}
+
 async function statusOf(handler: Handler, path = "/drydock/status?said=1&usage=1"): Promise<ClusterStatus> {
   const response = await handler(new Request(path)).catch(() => {
     throw new Error("drydock watch --web is not running any more")
   })
   if (!response.ok) {
     const { message } = Object(await response.json().catch(() => undefined))
-    throw new Error(typeof message === "string" ? message : `the server answered with status ${response.status}`)
+    const Failure = response.status >= 500 ? Outage : Error
+    throw new Failure(typeof message === "string" ? message : `the server answered with status ${response.status}`)
   }
   return (await response.json()) as ClusterStatus
 }

@@ -5,15 +5,15 @@ import type { Act, Run } from "../../sim/session/run.ts"
 import type { Question } from "../dashboard/effects.ts"
 import type { Judge } from "../lessons/judge.ts"
 import type { Goal } from "../lessons/lesson.ts"
+import type { Draft } from "../link/draft.ts"
 import { type Files, ownFiles, writeOwnFile } from "../platform/files.ts"
 import { loadRest } from "../platform/later.ts"
 import { deployedFiles } from "../shell/deployed-files.ts"
 import type { Shell } from "../shell/shell.ts"
 import { type ClockSettings, tick_ms } from "./clock.ts"
 import { type Fidelity, PageCluster } from "./page-cluster.ts"
-import type { Link } from "./recordings.ts"
-import { RemoteCluster } from "./remote-cluster.ts"
-import { poll_ms } from "./remote-stage.ts"
+import type { Copy } from "./passing-copies.ts"
+import type { RemoteCluster } from "./remote-cluster.ts"
 import { type Scene, sceneOf } from "./scene.ts"
 import { type SceneChange, SceneChanges } from "./scene-changes.ts"
 
@@ -28,6 +28,8 @@ export interface Notices {
   readonly files: Files
   /** A script that gives a new shell the variables, functions and directory of the user's. */
   readonly profile: string
+  /** Why no manager of a real cluster has answered yet. */
+  readonly outage: string
   /** A request waits until `answer` is called with this ID. */
   readonly question: Question & { readonly id: number }
   /** What was done to the user's own cluster since the last such notice, and all commands so far. */
@@ -93,7 +95,15 @@ export class Workbench {
 
   /** To the cluster behind this page's server. */
   async connect(token: string): Promise<void> {
-    const cluster = await RemoteCluster.connect(token, (question) => this.#ask(question))
+    const [{ RemoteCluster }, { poll_ms }] = await Promise.all([
+      import("./remote-cluster.ts"),
+      import("./remote-stage.ts"),
+    ])
+    const cluster = await RemoteCluster.connect(
+      token,
+      (question) => this.#ask(question),
+      (why) => this.#notify("outage", why),
+    )
     this.#seats.push({ cluster, acts: [] })
     const poll = async () => {
       this.#show(
@@ -203,10 +213,10 @@ export class Workbench {
     return Status && sceneOf(Status)
   }
 
-  /** A link to the run so far, without what is not for others, but with the words that the user has put back. */
-  async link(putBack: ReadonlyArray<string> = []): Promise<Link> {
-    await loadRest()
-    return (await import("./recordings.ts")).linkOf(this.#run, putBack)
+  /** A link to the run so far. It has the user's own text only if `includesValues`. */
+  async link(includesValues = false): Promise<Draft> {
+    const { environment } = await this.#shell()
+    return (await import("../link/draft.ts")).draftOf(this.#run, includesValues, environment)
   }
 
   /** The run of a recording, as it is. Throws why a text is no recording. */
@@ -218,8 +228,8 @@ export class Workbench {
     return (await import("./recordings.ts")).recordingOf(this.#run)
   }
 
-  /** The run as a test or a rehearsal that has passed here. */
-  async copy(kind: "passingTest" | "passingRehearsal"): Promise<string> {
+  /** The run as a test or a rehearsal that was tried here. */
+  async copy(kind: "passingTest" | "passingRehearsal"): Promise<Copy> {
     await loadRest()
     const copies = await import("./passing-copies.ts")
     return copies[kind](this.#run, this.#simulated)

@@ -1,7 +1,7 @@
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks"
 import { storyAddress } from "../page/address.ts"
 import { following } from "../page/contents.ts"
-import { Frame as PageFrame, useKeys } from "../page/frame.tsx"
+import { isEmbedded, Frame as PageFrame, useKeys } from "../page/frame.tsx"
 import { Share } from "../page/share.tsx"
 import { Board } from "../stage/board.tsx"
 import { labelOf, type Message } from "../stage/picture.ts"
@@ -47,7 +47,7 @@ export function StoryView({ name, story: { title, steps, needs }, step: first }:
   const names = picture.members.map((member) => member.name)
   const asksForMember = question?.answers.some((answer) => names.includes(answer)) === true
   const isLast = at + 1 === steps.length
-  const next = following(name)
+  const next = isEmbedded ? undefined : following(name)
 
   useEffect(() => {
     const timer =

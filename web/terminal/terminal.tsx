@@ -8,6 +8,8 @@ interface TerminalProps {
   readonly commandLine: CommandLine
   /** Of the cluster's clock. */
   readonly isPaused: boolean
+  /** Whether a lesson has paused it. */
+  readonly isHeld?: boolean
 }
 
 /** Makes the next keys go to the prompt. Not on a touch screen, whose keyboard would cover the page. */
@@ -23,7 +25,7 @@ const beginsCommand = ({ key, target, ctrlKey, metaKey, altKey }: KeyboardEvent)
   !(target instanceof Element && target.closest("textarea, select, dialog"))
 
 /** A terminal of ordinary text and an ordinary text field: wrapping, selecting, pasting, input methods and screen readers are the browser's. */
-export const Terminal = memo(({ commandLine, isPaused }: TerminalProps) => {
+export const Terminal = memo(({ commandLine, isPaused, isHeld }: TerminalProps) => {
   const [, setDrawings] = useState(0)
   const redraw = (): void => setDrawings((count) => count + 1)
   const element = useRef<HTMLDivElement>(null)
@@ -92,7 +94,12 @@ export const Terminal = memo(({ commandLine, isPaused }: TerminalProps) => {
           {line}
         </div>
       ))}
-      {isBusy && isPaused && <div class="faint">The clock is paused: the cluster responds when you resume it.</div>}
+      {isBusy && isPaused && (
+        <div class="faint">
+          The clock is paused: the cluster responds{" "}
+          {isHeld ? "in a later step. Ctrl-C ends this command." : "when you resume it."}
+        </div>
+      )}
       <div class="prompt">
         <span>{isReading ? textOf(last?.screen.lines.at(-1) ?? []) : isBusy ? "" : "$ "}</span>
         <Field commandLine={commandLine} field={field} />

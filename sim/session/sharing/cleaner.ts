@@ -1,201 +1,219 @@
-import { sha256 } from "../../docker/engine/images/image.ts"
+import { textOf } from "../../../core/files/bytes.ts"
+import type { GoType } from "../../../core/go/json/types.ts"
+import { userLabelOf } from "../../../core/model/labels/user-labels.ts"
+import type { ServiceSpec } from "../../../core/model/service.ts"
+import { encodeAuth, noLogin } from "../../../core/registry-auth.ts"
+import { pack, unpack } from "../../../core/tar/tar.ts"
+import { signalNumber } from "../../docker/kernel/signals.ts"
 import type { Input } from "../../world/input.ts"
-import type { SessionOptions } from "../session.ts"
-import { hiddenArchive, hiddenBytes, hiddenLogin } from "./bytes.ts"
-import { type Decision, inputs } from "./decisions.ts"
-import { isUsersMap, isVariables, ownWordsIn } from "./own-names.ts"
-import { StandIns } from "./stand-ins.ts"
-import { Texts } from "./texts.ts"
-import { uploadsIn, withArchive } from "./uploads.ts"
+import { decisionsOf } from "./decisions.ts"
+import { apiMembers, type Decision, type Fields, fixedWords, hashLabels, keptLabels, type Rule } from "./fields.ts"
+import type { Texts } from "./texts.ts"
 
 type Json = Readonly<Record<string, unknown>>
-type Table = { readonly [name: string]: Decision | Table }
 
-const isObject = (value: unknown): value is Json => typeof value === "object" && value !== null && !Array.isArray(value)
+/** Changes a cleaned service, given its original and what its tasks have lost. */
+type Revise = (cleaned: ServiceSpec, original: ServiceSpec, losses: ReadonlyArray<string>) => ServiceSpec
 
-/** The placeholders for the swarm's own join tokens and unlock key. `Session` replaces them with the real ones. */
-export type OwnSecret = "SWMTKN-worker" | "SWMTKN-manager" | "SWMKEY"
+/** Thrown within an input that no link may have. */
+class Unshared extends Error {}
 
-/** Removes from a session's options and inputs what must not be shared, according to `decisions.ts`. */
-export class Cleaner {
-  readonly texts: Texts
-  /**
-   * The cleaned data of inputs that are cleaned together: keys that make up a typed line, and the pieces of an archive.
-   */
-  readonly #data = new Map<Input, string>()
-  /** The digest of each uploaded archive after it was hidden, by the upload's ID. */
-  readonly #digests = new Map<string, string>()
+const isGoType = (decision: Fields | GoType<unknown>): decision is GoType<unknown> =>
+  typeof decision.read === "function"
+const isObject = (value: unknown): value is Json => typeof value === "object" && value !== null
+const base64 = (text: string): string => Buffer.from(text).toString("base64")
+const own = <A>(table: Readonly<Record<string, A>> | undefined, key: string): A | undefined =>
+  table && Object.hasOwn(table, key) ? table[key] : undefined
 
-  /** The contents of secrets and configs, in the order in which they appear. */
-  readonly #contents: Array<string> = []
+/** Matches what Docker puts before the command of a health check. */
+const checkKind = /^CMD(-SHELL)?$/
 
-  constructor(given: ReadonlyArray<Input>, options?: SessionOptions, standIns = new StandIns()) {
-    this.texts = new Texts(ownWordsIn([given, options]), standIns)
-    // A client may use a password before the input that shows it to be one.
-    for (const input of given) if (input.type === "request" || isOfContainer(input)) this.input(input)
-    for (const upload of uploadsIn(given)) {
-      const { whole, data } = withArchive(upload, hiddenArchive(upload.archive, this.texts))
-      for (const [input, piece] of data) this.#data.set(input, piece)
-      this.#digests.set(String(this.#text(upload.id)), sha256(whole))
-    }
-    const streams = new Map<string, Array<Typed>>()
-    for (const input of given.filter(isTyped)) {
-      const name = `${input.host} ${input.request.id}`
-      streams.set(name, [...(streams.get(name) ?? []), input])
-    }
-    for (const stream of streams.values()) {
-      const line = this.texts.clean(stream.map(({ request }) => request.data).join(""))
-      let at = 0
-      for (const input of stream) {
-        this.#data.set(input, line.slice(at, at + input.request.data.length))
-        at += input.request.data.length
-      }
-    }
-  }
-
-  options({ seed, managers, workers, start, ...rest }: SessionOptions): SessionOptions {
-    return { seed, managers, workers, start, ...(this.#text(rest) as Partial<SessionOptions>) }
-  }
-
-  /** Cleans an input. `own` says which of the swarm's own secrets it contains, if any. */
-  input(input: Input, own?: OwnSecret): Input {
-    const typed = this.#data.get(input)
-    const cleaned = this.#member(input as unknown as Json, "type", inputs, own)
-    if (typed !== undefined)
-      return { ...cleaned, request: { ...(cleaned.request as Json), data: typed } } as unknown as Input
-    // Cleaning keeps the shape of an input.
-    return cleaned as unknown as Input
-  }
-
-  /** Cleans a member of a union by its decisions. Fields without a decision are dropped. */
-  #member(value: Json, tag: string, table: Table, own?: OwnSecret): Json {
-    const name = String(value[tag])
-    const decisions = Object.hasOwn(table, name) ? table[name] : undefined
-    const cleaned: Record<string, unknown> = {}
-    for (const [field, given] of Object.entries(value)) {
-      const decision = isObject(decisions) && Object.hasOwn(decisions, field) ? (decisions as Table)[field] : undefined
-      if (field === tag) cleaned[field] = name
-      else if (decision === undefined || given === undefined || given === null) continue
-      else if (typeof decision === "string") cleaned[field] = this.#decided(decision, given, field, own)
-      else if (isObject(given)) cleaned[field] = this.#member(given, "op", decision, own)
-    }
-    return name === "load-image" ? this.#withDigests(cleaned) : cleaned
-  }
-
-  #decided(decision: Decision, value: unknown, field: string, own: OwnSecret | undefined): unknown {
-    switch (decision) {
-      case "plain":
-        return value
-      case "text":
-        return this.#text(value, field, own)
-      case "hidden":
-        return typeof value === "string" ? this.texts.hide(value) : undefined
-      case "unlockKey":
-        return own ?? this.texts.hide(String(value))
-      case "login":
-        return hiddenLogin(String(value), this.texts)
-      case "archive":
-        return this.#archives(value)
-    }
-  }
-
-  #archives(value: unknown): unknown {
-    if (typeof value === "string") return hiddenArchive(value, this.texts)
-    if (Array.isArray(value)) return value.map((one) => this.#archives(one))
-    if (!isObject(value)) return value
-    if (typeof value.upload === "string") return { upload: this.texts.clean(value.upload) }
-    return Object.fromEntries(Object.entries(value).map(([path, one]) => [this.texts.clean(path), this.#archives(one)]))
-  }
-
-  /** Cleans the strings in a value, at any depth. `name` is the name of its field. */
-  #text(value: unknown, name = "", own?: OwnSecret): unknown {
-    if (typeof value === "string") return this.#string(value, name, own)
-    if (Array.isArray(value)) {
-      const isCommand = !isVariables(name) && value.every((one) => typeof one === "string")
-      return isCommand ? this.texts.cleanArguments(value) : value.map((one) => this.#text(one, name, own))
-    }
-    if (!isObject(value)) return value
-    const fields = Object.entries(value).filter(([field]) => !leftOut.has(field))
-    return Object.fromEntries(
-      fields.map(([field, one]) => {
-        if (isUsersMap(name) && typeof one === "string") return [this.texts.clean(field), this.#label(one, field)]
-        const isOfApi = !isUsersMap(name) && /^[A-Za-z_]+(\d[A-Za-z]*)?$/.test(field)
-        return [isOfApi ? field : this.texts.clean(field), this.#text(one, field, own)]
-      }),
-    )
-  }
-
-  #string(value: string, name: string, own: OwnSecret | undefined): string {
-    if (name === "Data") return this.#content(value)
-    if (name === "archive") return hiddenArchive(value, this.texts)
-    if (name === "RegistryAuth") return hiddenLogin(value, this.texts)
-    if (name === "token" && own !== undefined) return own
-    if (name === "CACert" && /^(-----BEGIN CERTIFICATE-----[\w+/=\s]+-----END CERTIFICATE-----\s*)*$/.test(value))
-      return value
-    const [, variable, text = ""] = (isVariables(name) && /^([^=]*)=(.*)$/s.exec(value)) || []
-    if (variable !== undefined) return `${this.texts.clean(variable)}=${this.texts.cleanValue(variable, text)}`
-    const json = name === "description" ? this.#json(value) : undefined
-    return json ?? this.texts.cleanValue(references.has(name) ? "" : name, value)
-  }
-
-  /** Cleans the value of a label or an option. Its name is the user's, even if a field of the API has it too. */
-  #label(value: string, name: string): string {
-    return (hasJson.test(name) && this.#json(value)) || this.texts.cleanValue(name, value)
-  }
-
-  /** Cleans a text that has an object of the API in JSON, whose fields keep their names. Undefined for any other text. */
-  #json(text: string): string | undefined {
-    try {
-      const json: unknown = JSON.parse(text)
-      return typeof json === "object" ? JSON.stringify(this.#text(json)) : undefined
-    } catch {
-      return undefined
-    }
-  }
-
-  /**
-   * Hides the content of a secret or config. Different contents of one size get the letters of `fillers` in turn, or a
-   * deploy that rotates them would replay as no change.
-   */
-  #content(base64: string): string {
-    if (!this.#contents.includes(base64)) this.#contents.push(base64)
-    const size = (one: string): number => Buffer.byteLength(one, "base64")
-    const variant = this.#contents.filter((other) => size(other) === size(base64)).indexOf(base64)
-    return hiddenBytes(base64, fillers[variant % fillers.length])
-  }
-
-  /** Updates the diff IDs in an image's description to those of its cleaned layers. */
-  #withDigests(request: Json): Json {
-    const { description, layers } = request
-    try {
-      const image: { readonly rootfs: { readonly diff_ids: ReadonlyArray<string> } } = JSON.parse(String(description))
-      const diff_ids = image.rootfs.diff_ids.map((digest, at) => {
-        const archive: unknown = Array.isArray(layers) ? layers[at] : undefined
-        const uploaded = isObject(archive) ? this.#digests.get(String(archive.upload)) : undefined
-        const cleaned = typeof archive === "string" ? sha256(Buffer.from(archive, "base64")) : uploaded
-        if (cleaned === undefined) return digest
-        this.texts.rename(digest.replace(/^sha256:/, ""), cleaned.replace(/^sha256:/, ""))
-        return cleaned
-      })
-      return { ...request, description: JSON.stringify({ ...image, rootfs: { ...image.rootfs, diff_ids } }) }
-    } catch {
-      return request
-    }
-  }
+/** The strings in a value, including the keys of its objects. */
+function stringsIn(value: unknown): ReadonlyArray<string> {
+  if (Array.isArray(value)) return value.flatMap(stringsIn)
+  if (isObject(value)) return Object.entries(value).flatMap(([key, one]) => [key, ...stringsIn(one)])
+  return typeof value === "string" ? [value] : []
 }
 
-const fillers = "xyzabcdefghijklmnopqrstuvw"
+const isBlank = (value: unknown): boolean => (isObject(value) ? Object.values(value).every(isBlank) : !value)
 
-/** The fields that are dropped. A swarm without a given root certificate creates its own. */
-const leftOut: ReadonlySet<string> = new Set(["SigningCACert", "SigningCAKey"])
+/** Copies values with only what the decisions about their fields allow. */
+export class Cleaner {
+  readonly #texts: Texts
+  readonly #revise: Revise
+  /** The names and IDs that things in the run have, by which requests may refer to them. */
+  readonly names = new Set<string>()
+  /** The marker of each loss so far, in order. */
+  readonly #losses: Array<string> = []
+  /** The losses of the last task spec. */
+  #taskLosses: ReadonlyArray<string> = []
 
-/** The fields that only refer to a secret. */
-const references: ReadonlySet<string> = new Set(["SecretID", "SecretName"])
+  constructor(texts: Texts, revise: Revise = (cleaned) => cleaned) {
+    this.#texts = texts
+    this.#revise = revise
+  }
 
-/** The labels that may have JSON of the API. */
-const hasJson = /^(com\.docker|drydock)\./
+  /** Cleans an input, which keeps its shape. Undefined if no link may have it. */
+  input(input: Input): Input | undefined {
+    try {
+      return this.member({ ...input }, "input") as unknown as Input
+    } catch (error) {
+      if (error instanceof Unshared) return undefined
+      throw error
+    }
+  }
 
-const isOfContainer = (input: Input): boolean => input.type === "engine" && /^(create|exec)$/.test(input.request.op)
+  /** Whether a value would lose anything. */
+  loses(value: unknown, decision: Decision): boolean {
+    const before = this.#losses.length
+    this.clean(value, decision)
+    return this.#losses.splice(before).length > 0
+  }
 
-type Typed = Extract<Input, { readonly type: "engine" }> & { readonly request: { readonly op: "input" } }
-const isTyped = (input: Input): input is Typed => input.type === "engine" && input.request.op === "input"
+  /** Cleans an input or a request. Fields without a decision are dropped. */
+  member(value: Json, kind: Parameters<typeof decisionsOf>[0]): Json {
+    const tag = kind === "input" ? "type" : "op"
+    const decisions = decisionsOf(kind, value[tag])
+    if (decisions === undefined) throw new Unshared()
+    return this.#object(value, (field) => (field === tag ? "plain" : (own(decisions, field) ?? "omitted")))
+  }
+
+  clean(value: unknown, decision: Decision): unknown {
+    if (value === undefined || decision === "omitted") return undefined
+    if (decision === "unshared") throw new Unshared()
+    if (!isObject(value) && typeof value !== "string") return value
+    if (decision === "setting" || decision === "lookup") return this.#setting(value, decision)
+    if (decision === "command" && Array.isArray(value)) return this.#command(value.map(String))
+    if (Array.isArray(value)) return value.map((item) => this.clean(item, decision))
+    if (typeof decision === "string")
+      return isObject(value) ? this.#map(value, decision) : this.#string(value, decision)
+    if (isGoType(decision)) return this.#ofApi(value, decision)
+    if (!isObject(value)) return this.#setting(value)
+    return this.#object(value, (field) => own(decision, field) ?? decision["*"] ?? "setting")
+  }
+
+  #object(value: Json, decisionOf: (field: string) => Decision): Json {
+    const fields = Object.entries(value).map(([field, one]) => [field, this.clean(one, decisionOf(field))])
+    return Object.fromEntries(fields.filter(([, one]) => one !== undefined))
+  }
+
+  #ofApi(value: Json | string, type: GoType<unknown>): unknown {
+    const { name, shape } = type
+    if (shape.of === "list") return this.#ofApi(value, shape.item)
+    if (shape.of === "words" && shape.words.includes(String(value))) return value
+    if (shape.of !== "struct" || !isObject(value)) return this.#setting(value)
+
+    const before = this.#losses.length
+    const cleaned = this.#object(value, (field) => {
+      const member = own(shape.members, field)
+      if (member === undefined) return "omitted"
+      if (name === "mount.Mount" && field === "Source" && value.Type === "volume") return "name"
+      const isPlainList = member.shape.of === "list" && member.shape.item.shape.of !== "struct"
+      return own(apiMembers[name], field) ?? own(apiMembers["*"], field) ?? (isPlainList ? "setting" : member)
+    })
+    if (name === "swarm.TaskSpec") this.#taskLosses = this.#losses.slice(before)
+    if (name !== "swarm.ServiceSpec") return cleaned
+    return this.#revise(cleaned as unknown as ServiceSpec, value as unknown as ServiceSpec, this.#taskLosses)
+  }
+
+  #map(value: Json, rule: Rule): unknown {
+    if (rule === "request" || rule === "engineRequest") return this.member(value, rule)
+    const entries = Object.entries(value).map(([key, one]) => {
+      if (rule === "labels") return this.#label(key, String(one))
+      if (rule === "archive" && key === "upload") return [key, this.clean(one, "marked")]
+      return [rule === "name" ? key : this.#string(key, "path"), this.clean(one, rule)]
+    })
+    return Object.fromEntries(entries)
+  }
+
+  #string(text: string, rule: Rule): string {
+    switch (rule) {
+      case "plain":
+        return text
+      case "name":
+        this.names.add(text)
+        return text
+      case "reference":
+        return this.names.has(text) || this.names.has(text.replace(/^sha256:/, "")) ? text : this.#string(text, "path")
+      case "word":
+        return fixedWords.has(text) || signalNumber(text) !== undefined ? text : this.#value(text)
+      case "path":
+        return this.#texts.keeps(text) ? text : `${text.startsWith("/") ? "/" : ""}${this.#lose(text)}`
+      case "variable": {
+        const [, name, value = ""] = /^([\w.-]+)=(.*)$/s.exec(text) ?? []
+        if (name === undefined) return this.#value(text)
+        return value === "" || this.#texts.keeps(text) ? text : `${name}=${this.#lose(value)}`
+      }
+      case "config":
+      case "secret": {
+        const content = Buffer.from(text, "base64").toString()
+        return text === "" || (rule === "config" && this.#texts.keeps(content)) ? text : base64(this.#lose(content))
+      }
+      case "archive":
+        return this.#archive(text)
+      case "login":
+        return text === "" || text === noLogin ? text : encodeAuth({ password: this.#texts.markerOf(text) })
+      case "key":
+        return /^(|SWMTKN-worker|SWMTKN-manager|SWMKEY)$/.test(text) ? text : this.#lose(text)
+      case "marked":
+        return this.#texts.markerOf(text)
+      case "stream":
+        return ""
+      default:
+        return this.#value(text)
+    }
+  }
+
+  #value(text: string): string {
+    return this.#texts.keeps(text) ? text : this.#lose(text)
+  }
+
+  #lose(text: string): string {
+    const marker = this.#texts.markerOf(text)
+    this.#losses.push(marker)
+    return marker
+  }
+
+  #setting(value: unknown, rule: "setting" | "lookup" = "setting"): unknown {
+    const strings = stringsIn(value)
+    if (strings.every((text) => this.#texts.keeps(text))) return value
+    if (isBlank(value)) return Array.isArray(value) ? [] : {}
+    // The strings are sorted, because a client and a manager write the members of a spec in different orders.
+    this.#lose(strings.toSorted().join("\n"))
+    return rule === "lookup" ? {} : undefined
+  }
+
+  #command(words: ReadonlyArray<string>): ReadonlyArray<string> {
+    const start = checkKind.test(words[0] ?? "") ? 1 : 0
+    const command = words.slice(start).join(" ")
+    if (command === "NONE" || this.#texts.keeps(command)) return words
+    return [...words.slice(0, start), this.#lose(JSON.stringify(words.slice(start)))]
+  }
+
+  /** Cleans a label. No program reads labels, so what they lose is not among the `losses`. */
+  #label(key: string, value: string): readonly [string, string] {
+    const texts = this.#texts
+    if (hashLabels.has(key)) return [key, texts.markerOf(value)]
+    if (keptLabels.has(key) || texts.keeps(`${key}=${value}`)) return [key, value]
+    const known = userLabelOf(key)
+    if (known === undefined) return [texts.markerOf(key), texts.markerOf(value)]
+
+    // The path after a label's name gets the same marker as the target of its mount.
+    const suffix = key.slice(known.name.length)
+    const name = texts.keeps(suffix)
+      ? key
+      : `${known.name}${suffix.startsWith("/") ? "/" : ""}${texts.markerOf(suffix)}`
+    return [name, known.values.accepts(value) ? value : texts.markerOf(value)]
+  }
+
+  #archive(text: string): string {
+    const entries = unpack(Buffer.from(text, "base64"))
+    const kept = entries.filter(([path, entry]) => {
+      const content = entry.type === "file" ? entry.data : entry.type === "symlink" ? entry.target : ""
+      return [...path.split("/"), content].every((bytes) => this.#texts.keeps(textOf(bytes)))
+    })
+    if (kept.length < entries.length) this.#lose(text)
+    // Packing the entries again also drops what only their headers had, such as the names of owners.
+    return kept.length === entries.length && this.#texts.keeps(text) ? text : pack(kept).toString("base64")
+  }
+}

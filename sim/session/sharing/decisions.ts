@@ -1,28 +1,22 @@
+import type { GoType } from "../../../core/go/json/types.ts"
+import { ClusterSpec } from "../../../core/model/cluster.ts"
+import { NetworkCreate } from "../../../core/model/network.ts"
+import { NodeSpec } from "../../../core/model/node.ts"
+import { ConfigSpec, SecretSpec } from "../../../core/model/secrets-and-configs.ts"
+import { ServiceSpec } from "../../../core/model/service.ts"
 import type { ControlRequest } from "../../../nodes/manager/controlapi/request.ts"
 import type { EngineRequest } from "../../docker/engine/engine-request.ts"
-import type { EngineFault } from "../../docker/engine/fault.ts"
 import type { Input } from "../../world/input.ts"
+import * as fields from "./fields.ts"
 
-/**
- * What is kept of a value when a run is shared:
- *
- * - plain: all of it. Only numbers, booleans and the words of a fixed list can be plain.
- * - text: the words that are known to be harmless, in strings at any depth (`texts.ts`).
- * - hidden: its length.
- * - archive: of tar archives in base 64, the names and sizes of their files.
- * - login: the registry that an X-Registry-Auth is for.
- * - unlockKey: that it is the swarm's, if it is.
- */
-export type Decision = "plain" | "text" | "hidden" | "archive" | "login" | "unlockKey"
-
-/** The decisions allowed for a type. Free-form strings are never plain. */
-type Allowed<A> = A extends string
-  ? string extends A
-    ? Exclude<Decision, "plain">
-    : Decision
-  : A extends number | boolean
-    ? "plain"
-    : Exclude<Decision, "plain">
+/** The decisions allowed for a type. Only numbers, booleans and the words of a fixed list can be plain. */
+type Allowed<A> = [A] extends [number | boolean]
+  ? "plain"
+  : [A] extends [string]
+    ? string extends A
+      ? Exclude<fields.Rule, "plain">
+      : "plain"
+    : Exclude<fields.Decision, "plain">
 
 type Member<Union, Tag extends PropertyKey, Name> = Union extends { readonly [T in Tag]: infer Names }
   ? Name extends Names
@@ -33,210 +27,192 @@ type Member<Union, Tag extends PropertyKey, Name> = Union extends { readonly [T 
 /** A decision for each field of each member of a union: a new member or field does not compile until it has one. */
 type Decisions<Union, Tag extends keyof Union> = {
   readonly [Name in Union[Tag] & string]: {
-    readonly [Field in Exclude<keyof Member<Union, Tag, Name>, Tag>]-?: FieldDecision<
+    readonly [Field in Exclude<keyof Member<Union, Tag, Name>, Tag>]-?: Allowed<
       NonNullable<Member<Union, Tag, Name>[Field]>
     >
   }
 }
 
-type FieldDecision<A> = [A] extends [ControlRequest]
-  ? typeof requests
-  : [A] extends [EngineRequest]
-    ? typeof engineRequests
-    : [A] extends [EngineFault]
-      ? "text"
-      : Allowed<A>
+const plain = <Field extends string>(...names: ReadonlyArray<Field>): Record<Field, "plain"> =>
+  Object.fromEntries(names.map((name) => [name, "plain"])) as Record<Field, "plain">
 
-const named = { name: "text" } as const
-const filtered = { filters: "text" } as const
-const changed = { name: "text", version: "plain", spec: "text" } as const
-const attributed = { by: "hidden" } as const
+const named = { name: "reference" } as const
+const filtered = { filters: "lookup" } as const
+const changed = (spec: GoType<unknown>) => ({ ...named, version: "plain", spec }) as const
+const attributed = { by: "omitted" } as const
 const releasing = {
   ...attributed,
-  after: "plain",
-  preview: "plain",
-  commit: "hidden",
-  timeout: "plain",
-  undo: "plain",
-  rerunJobs: "plain",
-  stopMigrations: "plain",
-  skipChecks: "plain",
-  duringUpload: "plain",
-  user: "hidden",
-  localNetworks: "text",
+  ...plain("after", "preview", "timeout", "undo", "rerunJobs", "stopMigrations", "skipChecks", "duringUpload"),
+  commit: "value",
+  user: "value",
+  localNetworks: "name",
 } as const
-const onContainer = { containerId: "text" } as const
+const onContainer = { containerId: "reference" } as const
+const ofContainer = { container: fields.container, settings: fields.containerSettings } as const
 
 export const requests: Decisions<ControlRequest, "op"> = {
   "node.list": filtered,
   "node.inspect": named,
-  "node.update": { ...changed, ...attributed },
+  "node.update": { ...changed(NodeSpec), ...attributed },
   "node.remove": { ...named, ...attributed, force: "plain" },
-  "node.admit": { secret: "hidden", availability: "plain", joinId: "text" },
-  "node.renew": { nodeId: "text", lostMember: "plain" },
-  "node.leave": { nodeId: "text" },
+  "node.admit": { secret: "marked", availability: "plain", joinId: "value" },
+  "node.renew": { nodeId: "reference", lostMember: "plain" },
+  "node.leave": { nodeId: "reference" },
   "service.list": { ...filtered, status: "plain" },
   "service.inspect": { ...named, insertDefaults: "plain" },
-  "service.create": { ...attributed, spec: "text" },
-  "service.update": { ...changed, ...attributed, rollback: "plain", authFrom: "plain" },
+  "service.create": { ...attributed, spec: ServiceSpec },
+  "service.update": { ...changed(ServiceSpec), ...attributed, rollback: "plain", authFrom: "plain" },
   "service.restore": { ...named, ...attributed, revision: "plain" },
   "service.remove": { ...named, ...attributed },
   "pull.targets": named,
-  "pull.note": { ...named, node: "text", image: "text", slots: "text" },
+  "pull.note": { ...named, node: "reference", image: "reference", slots: "value" },
   "job.control": { ...named, action: "plain" },
   "stack.deploy": {
     ...releasing,
-    stack: "text",
-    variables: "text",
-    prune: "plain",
-    rotate: "plain",
-    keepImages: "plain",
+    stack: fields.stack,
+    variables: { Set: "name", Blank: "name", Secret: "name" },
+    ...plain("prune", "rotate", "keepImages"),
   },
   "stack.rollback": { ...releasing, ...named, to: "plain" },
   "stack.history": { ...named, undone: "plain", verdicts: "plain", waiter: "plain", failsFast: "plain" },
-  "image.find": { repository: "text", layers: "text" },
-  "image.announce": { image: "text" },
-  "image.report": { ...named, createdAt: "text", member: "plain", holds: "plain", problem: "text" },
+  "image.find": { repository: "reference", layers: "marked" },
+  "image.announce": { image: "unshared" },
+  "image.report": { ...named, createdAt: "value", member: "plain", holds: "plain", problem: "value" },
   "task.list": filtered,
   "task.inspect": named,
   "network.list": filtered,
-  "network.inspect": { ...named, node: "text", verbose: "plain", usage: "plain" },
-  "network.create": { spec: "text" },
+  "network.inspect": { ...named, node: "reference", verbose: "plain", usage: "plain" },
+  "network.create": { spec: NetworkCreate },
   "network.remove": named,
   "secret.list": filtered,
   "secret.inspect": named,
-  "secret.create": { spec: "text" },
-  "secret.update": changed,
+  "secret.create": { spec: SecretSpec },
+  "secret.update": changed(SecretSpec),
   "secret.remove": named,
   "config.list": filtered,
   "config.inspect": named,
-  "config.create": { spec: "text" },
-  "config.update": changed,
+  "config.create": { spec: ConfigSpec },
+  "config.update": changed(ConfigSpec),
   "config.remove": named,
-  "volume.homes": { ...named, stack: "text" },
+  "volume.homes": { ...named, stack: "reference" },
   "volume.default": { policy: "plain" },
-  "volume.use": { ...named, ...attributed, node: "text", empty: "plain" },
-  "volume.move": { ...named, node: "text", verify: "plain" },
+  "volume.use": { ...named, ...attributed, node: "reference", empty: "plain" },
+  "volume.move": { ...named, node: "reference", verify: "plain" },
   "volume.forget": named,
-  "volume.import": { ...named, ...attributed, node: "text", id: "text" },
+  "volume.import": { ...named, ...attributed, node: "reference", id: "value" },
   "volume.cancel": named,
-  "data.restore": { ...attributed, node: "text", copies: "text", restarts: "text" },
+  "data.restore": { ...attributed, node: "reference", copies: "unshared", restarts: "unshared" },
   "data.restored": {},
   "swarm.inspect": {},
   "swarm.unlockkey": {},
   "swarm.update": {
-    secrets: "hidden",
-    version: "plain",
-    spec: "text",
-    rotateWorkerToken: "plain",
-    rotateManagerToken: "plain",
-    rotateUnlockKey: "plain",
+    secrets: "unshared",
+    spec: ClusterSpec,
+    ...plain("version", "rotateWorkerToken", "rotateManagerToken", "rotateUnlockKey"),
   },
   explain: named,
-  capacity: { service: "text" },
+  capacity: { service: "reference" },
   why: named,
-  history: { service: "text", since: "plain", limit: "plain" },
+  history: { service: "reference", since: "plain", limit: "plain" },
   rebalance: { ...attributed, moves: "plain", dryRun: "plain" },
-  "backup.record": { ...attributed, nodeId: "text" },
-  plan: { requests: "text" },
+  "backup.record": { ...attributed, nodeId: "reference" },
+  plan: { requests: "request" },
   "swarm.info": {},
 }
 
 export const engineRequests: Decisions<EngineRequest, "op"> = {
-  create: { ...onContainer, container: "text", settings: "text", files: "archive" },
-  kill: { ...onContainer, signal: "text" },
-  stop: { ...onContainer, signal: "text", grace_ms: "plain" },
+  create: { containerId: "name", ...ofContainer, files: "archive" },
+  kill: { ...onContainer, signal: "word" },
+  stop: { ...onContainer, signal: "word", grace_ms: "plain" },
   start: onContainer,
   pause: onContainer,
   unpause: onContainer,
-  rename: { ...onContainer, name: "text" },
-  update: { ...onContainer, container: "text", settings: "text" },
-  networks: { ...onContainer, networks: "text", settings: "text" },
-  plugins: { plugins: "text" },
+  rename: { ...onContainer, name: "name" },
+  update: { ...onContainer, ...ofContainer },
+  networks: { ...onContainer, networks: fields.containerNetwork, settings: fields.containerSettings },
+  plugins: { plugins: { Id: "name", Name: "name", Reference: "name", Type: "plain", Env: "variable" } },
   exec: {
     ...onContainer,
-    execId: "text",
-    argv: "text",
-    tty: "plain",
-    stdin: "plain",
-    privileged: "plain",
-    user: "text",
-    directory: "text",
-    env: "text",
+    execId: "name",
+    argv: "command",
+    ...plain("tty", "stdin", "privileged"),
+    user: "setting",
+    directory: "setting",
+    env: "variable",
   },
-  fault: { fault: "text" },
-  visit: { ...onContainer, request: "text" },
-  connect: { ...onContainer, id: "text", port: "plain" },
-  // The data is hidden, because any protocol may have a password in it.
-  send: { id: "text", data: "hidden" },
-  disconnect: { id: "text" },
-  // Typed keys arrive one by one, and `cleaner.ts` joins them into lines.
-  input: { id: "text", data: "text", ends: "plain" },
-  resize: { id: "text", rows: "plain", columns: "plain" },
-  extract: { ...onContainer, path: "text", archive: "archive", appends: "plain" },
+  fault: { fault: fields.fault },
+  visit: { ...onContainer, request: fields.httpRequest },
+  connect: { ...onContainer, id: "value", port: "plain" },
+  send: { id: "value", data: "stream" },
+  disconnect: { id: "value" },
+  input: { id: "reference", data: "stream", ends: "plain" },
+  resize: { id: "reference", rows: "plain", columns: "plain" },
+  extract: { ...onContainer, path: "path", archive: "archive", appends: "plain" },
   remove: { ...onContainer, volumes: "plain" },
-  pull: { image: "text", auth: "login" },
-  // `cleaner.ts` puts the pieces together, and hides them as an archive.
-  upload: { id: "text", size: "plain", data: "hidden" },
+  pull: { image: "name", auth: "login" },
+  // `shared-session.ts` puts the pieces together before it decides about their files.
+  upload: { id: "marked", size: "plain", data: "stream" },
   "make-image": {
-    parent: "text",
-    settings: "text",
-    step: "text",
-    layer: "text",
-    author: "text",
-    reference: "text",
+    parent: "reference",
+    settings: fields.imageSettings,
+    step: {},
+    layer: { ...onContainer, digest: "omitted", archive: "archive", upload: "marked" },
+    author: "setting",
+    reference: "name",
     isCache: "plain",
   },
-  "load-image": { description: "text", layers: "archive", references: "text" },
-  "push-image": { id: "text", reference: "text", auth: "login" },
-  "tag-image": { id: "text", reference: "text" },
-  "remove-image": { id: "text", reference: "text" },
-  "create-volume": { volume: "text", archive: "archive" },
-  "install-copies": { copies: "text" },
+  // `shared-session.ts` keeps the description and layers only together, because one has the digests of the others.
+  "load-image": { description: "value", layers: "archive", references: "name" },
+  "push-image": { id: "reference", reference: "name", auth: "login" },
+  "tag-image": { id: "reference", reference: "name" },
+  "remove-image": { id: "reference", reference: "reference" },
+  "create-volume": { volume: fields.localVolume, archive: "archive" },
+  "install-copies": { copies: "unshared" },
   "remove-volume": { ...named, isWished: "plain" },
-  "create-network": { network: "text" },
-  "remove-network": { id: "text" },
+  "create-network": { network: fields.localNetwork },
+  "remove-network": { id: "reference" },
 }
 
-const onHost = { host: "text" } as const
-const opening = { client: "plain", address: "text", port: "plain", timeout_ms: "plain" } as const
-const http = { request: "text", headers: "hidden" } as const
+const onHost = { host: "name" } as const
+const between = { a: "name", b: "name" } as const
+const opening = { client: "plain", address: "name", port: "plain", timeout_ms: "plain" } as const
+const http = { request: fields.httpRequest, headers: "lookup" } as const
 
 export const inputs: Decisions<Input, "type"> = {
-  request: { ...onHost, request: requests },
-  init: { ...onHost, request: "text" },
-  join: { ...onHost, request: "text" },
-  restore: { ...onHost, request: "text", backup: "hidden" },
-  "upload-status": { ...onHost, query: "text" },
-  download: { ...onHost, image: "text", hash: "text" },
-  upload: { ...onHost, image: "text", hash: "text", data: "hidden" },
+  request: { ...onHost, request: "request" },
+  init: { ...onHost, request: { ...fields.addresses, spec: ClusterSpec, defaultAddrPool: "name" } },
+  join: { ...onHost, request: { ...fields.addresses, remoteAddrs: "name", token: "key" } },
+  restore: { ...onHost, request: fields.addresses, backup: "unshared" },
+  "upload-status": { ...onHost, query: "unshared" },
+  download: { ...onHost, image: "reference", hash: "unshared" },
+  upload: { ...onHost, image: "reference", hash: "unshared", data: "unshared" },
   leave: { ...onHost, force: "plain" },
-  unlock: { ...onHost, key: "unlockKey" },
-  update: { ...onHost, update: "text" },
-  logs: { ...onHost, reader: "plain", selector: "text", options: "text" },
-  "logs-taken": { reader: "plain", ticket: "text" },
+  unlock: { ...onHost, key: "key" },
+  update: { ...onHost, update: { spec: ClusterSpec } },
+  logs: { ...onHost, reader: "plain", selector: { services: "reference", tasks: "reference" }, options: {} },
+  "logs-taken": { reader: "plain", ticket: "value" },
   "logs-stop": { reader: "plain" },
-  engine: { ...onHost, request: engineRequests },
+  engine: { ...onHost, request: "engineRequest" },
   "port-connect": opening,
-  "port-send": { client: "plain", data: "hidden" },
+  "port-send": { client: "plain", data: "stream" },
   "port-request": { client: "plain", ...http },
   "port-traffic": { ...opening, ...http, rate: "plain" },
   "port-close": { client: "plain" },
   crash: onHost,
-  stop: { ...onHost, clean: "text" },
-  "shut-down": { ...onHost, clean: "text" },
+  stop: { ...onHost, clean: {} },
+  "shut-down": { ...onHost, clean: {} },
   start: onHost,
   isolate: onHost,
   remove: onHost,
-  create: { ...onHost, size: "text" },
-  cut: { a: "text", b: "text", oneWay: "plain" },
-  link: { a: "text", b: "text", oneWay: "plain", latency_ms: "plain", loss: "plain", bandwidth: "plain" },
-  "heal-link": { a: "text", b: "text" },
-  "ignored-names": { names: "text" },
+  create: { ...onHost, size: "name" },
+  cut: { ...between, oneWay: "plain" },
+  link: { ...between, oneWay: "plain", latency_ms: "plain", loss: "plain", bandwidth: "plain" },
+  "heal-link": between,
+  "ignored-names": { names: "name" },
   heal: {},
   rejoin: onHost,
   skip: { span_ms: "plain" },
-  messages: { message: "text", effect: "plain", count: "plain", share: "plain", late_ms: "plain" },
+  messages: { message: "name", effect: "plain", count: "plain", share: "plain", late_ms: "plain" },
   freeze: { ...onHost, isKilled: "plain" },
   thaw: onHost,
   clock: { ...onHost, step_ms: "plain" },
@@ -244,23 +220,13 @@ export const inputs: Decisions<Input, "type"> = {
   disk: { ...onHost, fsync_ms: "plain", full: "plain", torn: "plain" },
   conditions: { loss: "plain", duplication: "plain", delay: "plain", reorder: "plain" },
   "transfer-leadership": onHost,
-  attach: { ...onHost, attachments: "text" },
+  attach: { ...onHost, attachments: "unshared" },
 }
 
-/** Whether an input is a known one, with numbers and words of fixed lists where they belong. */
-export function hasDecisions(input: Input): boolean {
-  return isMember(input, "type", inputs)
-}
+type Table = Readonly<Record<string, Readonly<Record<string, fields.Decision>>>>
 
-function isMember(value: object, tag: string, table: object): boolean {
-  const { [tag]: name, ...fields } = value as Readonly<Record<string, unknown>>
-  if (typeof name !== "string" || !Object.hasOwn(table, name)) return false
-  const decisions = (table as Readonly<Record<string, Readonly<Record<string, unknown>>>>)[name] ?? {}
-  return Object.entries(fields).every(([field, given]) => {
-    const decision = Object.hasOwn(decisions, field) ? decisions[field] : undefined
-    if (typeof decision === "object" && decision !== null)
-      return typeof given === "object" && given !== null && isMember(given, "op", decision)
-    if (decision !== "plain") return decision !== undefined
-    return typeof given === "string" ? /^[\w-]{1,40}$/.test(given) : given === null || typeof given !== "object"
-  })
+/** The decisions about the fields of an input or a request, by its type or op. Undefined if that is unknown. */
+export function decisionsOf(kind: "input" | "request" | "engineRequest", name: unknown): Table[string] | undefined {
+  const table: Table = { input: inputs, request: requests, engineRequest: engineRequests }[kind]
+  return typeof name === "string" && Object.hasOwn(table, name) ? table[name] : undefined
 }

@@ -22,6 +22,7 @@ import { readRecording } from "../../../sim/session/recording.ts"
 import { replayRecording, Sequel } from "../../../sim/session/replay.ts"
 import { Session } from "../../../sim/session/session.ts"
 import { Cleaner } from "../../../sim/session/sharing/cleaner.ts"
+import { Texts } from "../../../sim/session/sharing/texts.ts"
 import { deploySite, onWorker1, site, url } from "./site.ts"
 
 const startFirst = { update_config: { order: "start-first" } }
@@ -123,7 +124,7 @@ describe("a recording", () => {
     const cluster = new Cluster({ seed: 1, managers: 1, workers: 1, observeInput: (input) => inputs.push(input) })
     deploySite(cluster, { image: "acme/shop", command: undefined })
     cluster.fetch(url, { method: "POST", body: "vote=a", headers: { Authorization: "sesame", "X-Own": "almond" } })
-    const cleaner = new Cleaner(inputs)
+    const cleaner = new Cleaner(new Texts({ shipped: new Set(["vote=a"]) }))
     const shared = JSON.stringify(inputs.map((input) => cleaner.input(input)))
     expect(shared).toContain("vote=a")
     expect(shared).not.toMatch(/sesame|almond/)

@@ -241,3 +241,20 @@ it.each([
   expect(services.map(({ name, done }) => `${name} ${done}`)).toEqual(running)
   expect(hosts.filter(({ isDown }) => isDown).map(({ name }) => name)).toEqual(["worker2"])
 })
+
+it.each([
+  ["stand-ins", ["cache 2"], undefined],
+  [
+    "differences",
+    ["cache 1", "web 0"],
+    ["web does not work in the link, but does in the original run. The link lacks the contents of its configs."],
+  ],
+])("a link of 0.15.0 with %s opens with its services, and says what differs", async (name, running, warnings) => {
+  const run = await readLink(readFileSync(keptFile("0.15.0", `link-${name}.txt`), "utf8").trim())
+  if (typeof run === "string") throw new Error(run)
+  const page = await PageCluster.open(run)
+  page.suspend()
+  expect(page.fidelity).not.toBe("other")
+  expect(page.scene().services.map(({ name, done }) => `${name} ${done}`)).toEqual(running)
+  expect(run.warnings).toEqual(warnings)
+})

@@ -12,7 +12,7 @@ it("a link brings back the run, without the contents of its secrets", async () =
     request: { op: "secret.create", spec: { Name: "db", Data } },
   } as const
   const run = await runFromLink(await runToLink({ options, entries: [{ event: 1, at: 2, input }] }))
-  expect(run).toMatchObject({ options, entries: [{ event: 1, at: 2, input: { type: "request" } }] })
+  expect(run).toMatchObject({ options, entries: [{ at: 2, input: { type: "request" } }] })
   expect(JSON.stringify(run)).toContain('"db"')
   expect(JSON.stringify(run)).not.toContain(Data)
 })
@@ -59,6 +59,9 @@ it.each([
   ["time that goes back", { options, entries: [heal, { ...heal, at: 1 }] }, /out of order/],
   ["a year", { options, entries: [{ ...heal, at: 31_536_000_000 }] }, /longer than two days/],
   ["commands that are none", { options, entries: [], acts: [{ at: 0, line: {} }] }, /commands/],
+  ["warnings that are none", { options, entries: [], warnings: [{}] }, /differences/],
+  ["a file outside the user's folder", { options, entries: [], files: { "../bin/docker": "" } }, /files/],
+  ["a file within a file", { options, entries: [], files: { a: "", "a/b": "" } }, /files/],
   ["more than it says", { options, entries: [], more: "x".repeat(9_000_000) }, /damaged/],
 ])("a link with %s is refused with the reason", async (_, run, reason) => {
   const read = await readLink(await linkOf({ program: "0.3.0", ...run }))

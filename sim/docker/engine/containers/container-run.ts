@@ -107,7 +107,8 @@ export class ContainerRun {
       },
       signal: (group, signal) => kernel.deliverTo(group, signal),
     })
-    const command = Argv.length > 0 ? withEntrypoint(container) : this.plain ? undefined : serverCommand(container)
+    const hasCommand = Argv.length > 0 && !this.plain?.serves
+    const command = hasCommand ? withEntrypoint(container) : this.plain ? undefined : serverCommand(container)
     const isServer = command === undefined
     const argv = command ?? shownCommand(container)
     if (isServer && Banner && !this.plain) console.descriptors.get(1)?.write(`${Banner}\n`)

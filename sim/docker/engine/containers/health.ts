@@ -7,6 +7,8 @@ import type { Kernel } from "../../kernel/kernel.ts"
 import type { Process } from "../../kernel/process.ts"
 import type { SimulatedContainer } from "./container.ts"
 import { startProcess } from "./container-kernel.ts"
+import { placeholderLabel } from "./policy.ts"
+import { standInCheck } from "./stand-in.ts"
 
 const defaultInterval_ms = 30_000
 const defaultStartInterval_ms = 5_000
@@ -39,8 +41,9 @@ export class HealthProbe {
   /** How many checks in a row have failed. */
   failures = 0
 
-  constructor({ Healthcheck = {}, Defect }: SimulatedContainer) {
-    const { Test: [kind, ...words] = [], Interval, StartInterval, Timeout, Retries, StartPeriod } = Healthcheck
+  constructor({ Healthcheck = {}, Defect, Request }: SimulatedContainer) {
+    const { Test = [], Interval, StartInterval, Timeout, Retries, StartPeriod } = Healthcheck
+    const [kind, ...words] = placeholderLabel in Request.labels ? ["CMD", standInCheck] : Test
     // Every health check fails on a release that hangs.
     this.argv = Defect === "hangs" ? ["false"] : kind === "CMD-SHELL" ? ["/bin/sh", "-c", words.join(" ")] : words
     this.#interval_ms = orDefault(Interval, defaultInterval_ms)

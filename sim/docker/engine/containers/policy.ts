@@ -24,11 +24,17 @@ export interface TaskRules {
 export const standInPortsLabel = "drydock.rehearsal.ports"
 
 /**
- * Whether a task is strict. A rehearsal's stand-in never is: it has lost its command and its user, so a failure would
- * say nothing about the real task.
+ * The label of a container that runs a placeholder instead of its command and health check, because a link has dropped
+ * some of its settings. The placeholder serves, or with a value such as "1500 0", exits after 1,500 ms with code 0.
+ */
+export const placeholderLabel = "drydock.placeholder"
+
+/**
+ * Whether a task is strict. A stand-in of a rehearsal or a link never is: it has lost its command and its user, so a
+ * failure would say nothing about the real task.
  */
 export const isStrictTask = ({ strict = true }: TaskRules, { labels }: ContainerRequest): boolean =>
-  strict && labels[standInPortsLabel] === undefined
+  strict && (labels[standInPortsLabel] ?? labels[placeholderLabel]) === undefined
 
 /** Whether only the real host has a mount's contents, which may decide what a program does. */
 export const isHostFolder = ({ Type, Target = "", VolumeOptions }: Mount): boolean =>

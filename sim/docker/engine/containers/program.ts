@@ -5,7 +5,7 @@ import { namedAnonymousLabel } from "../../../../core/model/data/kept-volumes.ts
 import { contentsOf } from "../../images/contents.ts"
 import { durationOf } from "../duration.ts"
 import { baseOf, type SimulatedContainer, wordsOf } from "./container.ts"
-import { hasVersionedData, isStandIn } from "./policy.ts"
+import { hasVersionedData, isStandIn, placeholderLabel } from "./policy.ts"
 
 /** A piece of a container's output. Its bytes are latin1. */
 export interface Print {
@@ -32,6 +32,12 @@ const badStart_ms: Millis = 500
 export function plainProgram(container: SimulatedContainer): PlainProgram | undefined {
   const { Argv, Banner, Defect, StartupMillis: after_ms = 0 } = container
   if (Defect === "exits") return { ends: { after_ms: badStart_ms, exitCode: 1 }, ignoresSignals: false }
+  const placeholder = container.Request.labels[placeholderLabel]
+  if (placeholder !== undefined) {
+    const [, lifetime, exitCode] = /^(\d{1,9}) (\d{1,3})$/.exec(placeholder) ?? []
+    const ends = { after_ms: Number(lifetime), exitCode: Number(exitCode) }
+    return { ignoresSignals: false, ...(lifetime ? { ends } : { serves: { after_ms } }) }
+  }
   if (Argv.length === 0) {
     const refusal = (container.Settings || container.IsStrict) && misconfiguration(container)
     if (refusal)

@@ -10,7 +10,7 @@ import { TarReader } from "../../../../core/tar/tar-reader.ts"
 import { sha256 } from "../../../../sim/docker/engine/images/image.ts"
 import { Replay } from "../../../../sim/session/replay.ts"
 import { Session } from "../../../../sim/session/session.ts"
-import { Cleaner } from "../../../../sim/session/sharing/cleaner.ts"
+import { sharedRun } from "../../../../sim/session/sharing/share.ts"
 import { type ServedSimulation, serveSimulation } from "../../../support/served-simulation.ts"
 
 const entries: ReadonlyArray<ArchiveEntry> = [
@@ -65,17 +65,16 @@ it("no input of the simulation has more than a few pieces", () => {
   expect(Math.max(...lengths)).toBeLessThan(3 * piece_bytes)
 })
 
-it("a shared run has those images, and nothing of what is in their files", () => {
+it("a shared run has those images, and nothing of their files", () => {
   const { options, log, moment } = served.paced.session
-  const cleaner = new Cleaner(log.entries.map(({ input }) => input))
-  const shared = log.entries.map((entry) => ({ ...entry, input: cleaner.input(entry.input) }))
-  const replay = new Replay(new Session(options), shared)
-  replay.advance(moment, () => true)
+  const shared = sharedRun({ options, entries: log.entries, end: { ...moment, digest: "" } })
+  expect(JSON.stringify(shared).length).toBeLessThan(100_000)
+  const replay = new Replay(new Session(options), shared.entries)
+  replay.advance(shared.end ?? moment)
   const engine = replay.session.world.host("worker1")?.engine
-  for (const name of ["committed", "imported"]) {
-    const data = engine?.imageFiles(engine.image(name)?.Id ?? "").entries.get("data")
-    const large = data?.type === "folder" ? data.entries.get(cleaner.texts.clean("large")) : undefined
-    expect(large?.type === "file" && /^x+$/.test(large.data)).toBe(true)
+  for (const name of ["committed", "imported", "built"]) {
+    expect(engine?.image(name), name).toBeDefined()
+    expect(engine?.imageFiles(engine.image(name)?.Id ?? "").entries.has("data")).toBe(false)
   }
 })
 
