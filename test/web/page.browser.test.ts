@@ -394,6 +394,21 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
     await finishStep(page)
   })
 
+  it.each([
+    ["lost-leader", "5 of 6", "docker stack deploy -c docker-stack.yml shop"],
+    [
+      "own-program",
+      "3 of 5",
+      "sed -i s/Hello/Ahoy/ app/server.js; docker build -t app:2 app; docker rm -f app; docker run -d --name app -p 3000:3000 app:2; until curl -s localhost:3000; do sleep 1; done",
+    ],
+  ])("accepts another right answer in the lesson %s, %s", async (lesson, place, answer) => {
+    const page = await open(`#lesson=${lesson}&step=${place[0]}`, ".lesson")
+    await atStep(page, place)
+    await page.getByLabel("Speed").selectOption("20")
+    await type(page, answer)
+    await done(page)
+  })
+
   it("joins a swarm through a host's name, and refuses a context that it does not have", async () => {
     const page = await open("#lesson=first-swarm&step=2", ".lesson")
     await atStep(page, "2 of 6")

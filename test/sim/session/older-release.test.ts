@@ -7,9 +7,9 @@ import { afterAll, describe, expect, it } from "vitest"
 import { replayFile } from "../../../cli/watch/replay.ts"
 import { drydockVersion } from "../../../core/version.ts"
 import type { ControlRequest } from "../../../nodes/manager/controlapi/request.ts"
-import { readLink } from "../../../sim/session/read-link.ts"
 import { RecordingWriter, readRecording } from "../../../sim/session/recording.ts"
 import { runOfRecording } from "../../../sim/session/run.ts"
+import { readLink, runToLink } from "../../../sim/session/run-link.ts"
 import type { Input } from "../../../sim/world/input.ts"
 import { PageCluster } from "../../../web/simulation/page-cluster.ts"
 import { keptFile } from "../../releases/kept-file.ts"
@@ -258,3 +258,21 @@ it.each([
   expect(page.scene().services.map(({ name, done }) => `${name} ${done}`)).toEqual(running)
   expect(run.warnings).toEqual(warnings)
 })
+
+it.each(["recording", "recording-ports", "recording-guarded", "recording-kill-daemon"])(
+  "%s of 0.15.0 can be shared as a link, with and without values",
+  async (name) => {
+    const recording = Result.getOrThrow(readRecording(readFileSync(keptFile("0.15.0", `${name}.jsonl`), "utf8")))
+    const original = await PageCluster.open(runOfRecording(recording))
+    original.suspend()
+    for (const includesValues of [false, true]) {
+      const link = await readLink(await runToLink(original.run, { includesValues }))
+      if (typeof link === "string") throw new Error(link)
+      const page = await PageCluster.open(link)
+      page.suspend()
+      expect(page.fidelity).toBe("same")
+      // Only the first has images that a deploy has shipped, which no link has.
+      expect(link.warnings !== undefined).toBe(name === "recording")
+    }
+  },
+)
