@@ -4,7 +4,7 @@ import type { Millis } from "../../core/instant.ts"
 import { checkedText, checkOptionNames, type Duration, shown, toMillis } from "../cluster/arguments.ts"
 import type { Simulation } from "../cluster/simulation.ts"
 import { headerOf } from "../docker/http/message.ts"
-import type { AppRequest } from "../docker/http/request.ts"
+import type { AppRequest, AppResponse } from "../docker/http/request.ts"
 import { percentDecoded } from "../docker/http/url.ts"
 import type { World } from "../world/world.ts"
 import { connect } from "./connect.ts"
@@ -115,14 +115,14 @@ export function fetchFrom(cluster: Simulation, url: string, options: FetchOption
   }
 
   const result: HttpResult = results[0] ?? Result.fail("ETIMEDOUT")
-  const {
-    status,
-    headers = {},
-    body,
-  } = Result.getOrThrowWith(result, (code) => {
+  const response = Result.getOrThrowWith(result, (code) => {
     const failure = results.length > 0 ? clients.lastFailure : undefined
     return new FetchError(url, code, failure && describePath(cluster.world, failure))
   })
+  return responseOf(response)
+}
+
+export function responseOf({ status, headers = {}, body }: AppResponse): FetchResponse {
   const inLowerCase = Object.entries(headers).map(([name, value]) => [name.toLowerCase(), value])
   return { status, headers: Object.fromEntries(inLowerCase), body: textOf(body) }
 }

@@ -1,5 +1,6 @@
 import { randomInt } from "node:crypto"
 import type * as FastCheckModule from "fast-check"
+import { counted } from "../../../core/counted.ts"
 import { real } from "../../async/zone.ts"
 import { checkOptionNames } from "../../cluster/arguments.ts"
 import { warnOnce } from "../../cluster/warnings.ts"
@@ -8,12 +9,15 @@ import { type Effect, reportUntested } from "../property/effects.ts"
 import { checkFastCheck, type FastCheck, runAsyncProperty } from "../property/fast-check.ts"
 import { askedRuns, ChaosError, describePass, describeShrinking, Search } from "../property/search.ts"
 import type { Failure } from "../suite.ts"
+import type { CallCounts } from "../workload/history.ts"
+import { countCalls } from "../workload/verdicts.ts"
 import { holdDatabases } from "./databases.ts"
 import { explainElection, regressionHeading } from "./explain.ts"
 import { type ElectionOutcome, runElection } from "./run.ts"
-import { electionSchedules } from "./schedules.ts"
-import { checkSpec, type ElectionSpec, setupOf } from "./spec.ts"
+import { electionSchedules, wantedSteps } from "./schedules.ts"
+import { checkSpec, type ElectionSpec, type NodeStatus, setupOf } from "./spec.ts"
 import { checkElectionSchedule, type ElectionSchedule, faultNamesOf } from "./steps.ts"
+import { StoreReplies, type StoreReply } from "./store-replies.ts"
 import { Warnings } from "./warnings.ts"
 import type { ElectionWorld } from "./world.ts"
 
@@ -56,8 +60,10 @@ function resultOf(
   reached: ElectionResult["reached"],
   counts: Counts,
   effects: ReadonlyArray<Effect>,
+  calls: ReadonlyArray<CallCounts>,
 ): Passed {
-  const summary = describePass(spec.checks, runs, { fault: effects.length, election: counts.elections })
+  const totals = { fault: effects.length, election: counts.elections, ...(spec.workload && countCalls(calls)) }
+  const summary = describePass(spec.checks, runs, totals)
   return { summary, runs, reached, ...counts, effects }
 }
 
@@ -85,9 +91,9 @@ async function failsAgain(spec: ElectionSpec, schedule: ElectionSchedule, known:
  * @example
  * await assertElection(fc, { timeout_ms: 300, checks: ["term", "recovery", "failover"], start })
  */
-export async function assertElection<Message>(
+export async function assertElection<Message, Status extends NodeStatus = NodeStatus>(
   fc: FastCheck,
-  election: ElectionSpec<Message>,
+  election: ElectionSpec<Message, Status>,
   options: ElectionOptions = {},
 ): Promise<ElectionResult> {
   checkFastCheck("assertElection", fc)
@@ -201,16 +207,22 @@ async function assertMany(
   )
   let counts = noCounts
   const effects: Array<Effect> = []
+  const calls: Array<CallCounts> = []
+  const replies = new StoreReplies()
   let waitsLong = true
   let mayShrink = true
-  const passes = async (schedule: ElectionSchedule): Promise<boolean> => {
+  const passes = async (schedule: ElectionSchedule, isDrawn = true): Promise<boolean> => {
     if (search.isAborted || !mayShrink) return true
     try {
       // Shrinking does not wait for a failure that comes much later than the known one.
       const until_ms = (search.failed?.failure.at_ms ?? Number.POSITIVE_INFINITY) + 3 * spec.timeout_ms
-      const outcome = await run(schedule, { until_ms, waitsLong, onEvent: search.showProgress })
-      counts = withRun(counts, schedule, outcome)
-      effects.push(...outcome.effective.map(faultNamesOf))
+      const onStoreReply = (seen: StoreReply): void => replies.note(schedule, seen)
+      const outcome = await run(schedule, { until_ms, waitsLong, onEvent: search.showProgress, onStoreReply })
+      if (isDrawn) {
+        counts = withRun(counts, schedule, outcome)
+        effects.push(...outcome.effective.map(faultNamesOf))
+        if (outcome.calls) calls.push(outcome.calls)
+      }
       // Nodes that never elect anyone would make every run as long as this one.
       if (schedule.origin === "leader") waitsLong = counts.elections > 0 || outcome.failure !== undefined
 
@@ -218,7 +230,7 @@ async function assertMany(
       if (outcome.failure && search.failed === undefined && !spec.allow?.length) {
         mayShrink = await failsAgain(spec, schedule, outcome.failure)
       }
-      return search.record(outcome)
+      return search.record(isDrawn ? outcome : { ...outcome, reached: [] })
     } catch (error) {
       return search.abort(error)
     }
@@ -240,7 +252,16 @@ async function assertMany(
     })
     details = { ...next, numRuns: numRuns + 1 }
   }
-  const [found] = details.counterexample ?? []
+
+  const crashes = mayDrawOn() && wantedSteps(spec).includes("crash") ? replies.crashes(spec.timeout_ms) : []
+  let [found] = details.counterexample ?? []
+  for (const [i, crash] of crashes.entries()) {
+    if (await passes(crash, false)) continue
+    found = crash
+    details = { ...details, numRuns: details.numRuns + i + 1 }
+    break
+  }
+
   const isShrinking = !details.interrupted && !details.runConfiguration.endOnFailure
   const schedule = found && isShrinking ? await withoutNeedlessSteps(await lastRoundsOf(found, passes), passes) : found
   search.end()
@@ -265,7 +286,10 @@ async function assertMany(
       `no fault met a leader, so the checks tested nothing: ${why}. Raise numRuns, or check timeout_ms`,
     )
   }
-  return resultOf(spec, details.numRuns, reached, counts, effects)
+  const passed = resultOf(spec, details.numRuns, reached, counts, effects, calls)
+  if (crashes.length === 0) return passed
+  const more = `It also passed ${counted(crashes.length, "run")} with a crash at a reply of the store.`
+  return { ...passed, summary: `${passed.summary} ${more}` }
 }
 
 /** How many seeds are tried with each short form of a storm. */
@@ -332,6 +356,7 @@ async function assertOne(spec: ElectionSpec, schedule: ElectionSchedule, run: Ru
     Object.fromEntries(reached.map((name) => [name, 1])),
     withRun(noCounts, schedule, outcome),
     outcome.effective.map(faultNamesOf),
+    outcome.calls ? [outcome.calls] : [],
   )
 }
 

@@ -57,8 +57,9 @@ export class EventChecks {
       if (check === "fencing") this.#checkFencing()
       if (check === "overlap") this.#checkOverlap()
       if (check === "stability") this.#checkStability()
-      if (typeof check === "string" || check.rule === undefined) continue
-      const { name, rule } = check
+      if (typeof check === "string" || check.rule === undefined || check.rule.kind === "workload") continue
+      const { name } = check
+      const rule = check.rule
       const isTrue = (): boolean => holds(name, rule.condition, this.#run)
       const deadline = this.pending.get(check)
       try {

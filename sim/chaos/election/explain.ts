@@ -3,7 +3,7 @@ import { foldRepeats } from "../fold-repeats.ts"
 import { offset } from "../property/target.ts"
 import type { Failure } from "../suite.ts"
 import { keyEvents } from "./key-events.ts"
-import { withoutHeaders } from "./news.ts"
+import { withoutHeaders, withoutMiddle } from "./news.ts"
 import type { Phase } from "./observer.ts"
 import { describePrinted } from "./printed.ts"
 import type { ElectionOutcome } from "./run.ts"
@@ -85,7 +85,7 @@ function listRequests(shown: ReadonlyArray<Exchange>, total: number): ReadonlyAr
   if (shown.length === 0) return []
   const lines = shown.flatMap((exchange, i) => {
     const command = withoutHeaders(exchange.describe()).replace(/[\s\p{Cc}]+/gu, " ")
-    const short = command.length > command_max ? `${command.slice(0, command_max)}...` : command
+    const short = withoutMiddle(command, command_max)
     return [`  [${i + 1}] ${exchange.from} > ${exchange.to}: ${short}`, `      ${describeTimes(exchange)}`]
   })
   const more = total > shown.length ? [`  ... and ${total - shown.length} more (trace: true shows all)`] : []

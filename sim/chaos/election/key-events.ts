@@ -2,7 +2,7 @@
 import type { Millis } from "../../../core/instant.ts"
 import { offset } from "../property/target.ts"
 import type { Failure } from "../suite.ts"
-import { withoutHeaders } from "./news.ts"
+import { withoutHeaders, withoutMiddle } from "./news.ts"
 import type { Phase } from "./observer.ts"
 import type { ElectionOutcome } from "./run.ts"
 import { type Received, votesFor, type Win } from "./votes.ts"
@@ -11,7 +11,7 @@ type History = Pick<ElectionOutcome, "wins" | "phases">
 /** An event in a report. Within one millisecond, those of an earlier boot come first. */
 type Event = readonly [at_ms: Millis, what: string, pid?: number | undefined]
 
-const message_max = 100
+const message_max = 160
 
 const inOrder = (events: ReadonlyArray<Event>): ReadonlyArray<string> =>
   events
@@ -26,8 +26,7 @@ function campaignEvents(win: Win): ReadonlyArray<Event> {
   const events: Array<Event> =
     candidacy_ms === undefined ? [] : [[candidacy_ms, `${leader} enters term ${term}`, win.pid]]
   for (const [sender, { sentAt, json, pid }] of new Map(votes.map((vote) => [vote.from, vote]))) {
-    const whole = withoutHeaders(json)
-    const text = whole.length > message_max ? `${whole.slice(0, message_max)}...` : whole
+    const text = withoutMiddle(withoutHeaders(json), message_max)
     const copies = votes.filter(({ from }) => from === sender).length
     events.push([
       sentAt,

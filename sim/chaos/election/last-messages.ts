@@ -1,7 +1,7 @@
 // The last messages of each node, for the report of an election that has come to a halt.
 import type { Millis } from "../../../core/instant.ts"
 import { offset } from "../property/target.ts"
-import { shapeOf, withoutHeaders } from "./news.ts"
+import { shapeOf, withoutHeaders, withoutMiddle } from "./news.ts"
 import type { Exchange } from "./traffic.ts"
 
 interface Envelope {
@@ -19,7 +19,7 @@ interface Entry {
 /** How many messages are kept at least: enough to look behind the heartbeats of several timeouts. */
 const entries_min = 100
 const shapes_max = 3
-const text_max = 100
+const text_max = 160
 
 /** The text of a message. A request to a store is described without its password. */
 const textOf = ({ envelope: { json, exchange, replyTo } }: Entry): string =>
@@ -27,7 +27,7 @@ const textOf = ({ envelope: { json, exchange, replyTo } }: Entry): string =>
 
 function shorten(text: string): string {
   const line = withoutHeaders(text).replace(/[\s\p{Cc}]+/gu, " ")
-  return line.length > text_max ? `${line.slice(0, text_max)}...` : line
+  return withoutMiddle(line, text_max)
 }
 
 /** What one node has sent, or what has reached its host while it ran. */

@@ -32,6 +32,12 @@ export class News {
   }
 }
 
+/** Cuts the middle out of a long message. Its type is mostly at its start, and its own fields at its end. */
+export function withoutMiddle(text: string, length_max: number): string {
+  const half = Math.floor(length_max / 2)
+  return text.length > length_max ? `${text.slice(0, half)}...${text.slice(-half)}` : text
+}
+
 /** The text of a message without the headers of HTTP, which would leave no room for the body in a report's line. */
 export const withoutHeaders = (text: string): string =>
   text.replace(/(HTTP\/1\.[01][^\\]*)\\r\\n.*?\\r\\n\\r\\n/g, "$1 ... ")

@@ -7,7 +7,7 @@ import type { ElectionRun, NodeStatus, NodeView } from "./spec.ts"
 import type { Win } from "./votes.ts"
 import type { ElectionWorld } from "./world.ts"
 
-export type NodeEvent = "elected" | "new-term" | "sender"
+export type NodeEvent = "elected" | "new-term" | "sender" | "acknowledger"
 
 /** The state that a node had from this moment on. */
 export interface Phase {

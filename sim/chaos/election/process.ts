@@ -171,6 +171,10 @@ export class NodeProcess implements ZoneClock {
     return this.#isFrozen
   }
 
+  get isShuttingDown(): boolean {
+    return this.#isShuttingDown
+  }
+
   get isAlive(): boolean {
     return this.#host.process === this
   }

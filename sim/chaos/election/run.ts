@@ -4,6 +4,8 @@ import { unwatchResources, watchResources } from "../../async/resources.ts"
 import { userland } from "../../docker/userland.ts"
 import { CheckMisuse } from "../property/check.ts"
 import type { Failure } from "../suite.ts"
+import type { CallCounts } from "../workload/history.ts"
+import { readLast, workloadFailure } from "../workload/last-reads.ts"
 import { EventChecks, steady_timeouts } from "./checks.ts"
 import { watchExitCode } from "./exit-code.ts"
 import { isolateNodes } from "./globals.ts"
@@ -12,10 +14,12 @@ import { type NodeEvent, Observer } from "./observer.ts"
 import type { Printed } from "./printed.ts"
 import { currentNode, type Host } from "./process.ts"
 import type { ElectionSpec, NodeView } from "./spec.ts"
-import { type ElectionSchedule, type ElectionStep, needsMessage } from "./steps.ts"
+import { type ElectionSchedule, type ElectionStep, needsMessage, stepTable } from "./steps.ts"
 import type { StoreKeys } from "./store-keys.ts"
+import { kindOf, type StoreReply } from "./store-replies.ts"
 import type { Exchange } from "./traffic.ts"
 import { catchNodeErrors } from "./uncaught.ts"
+import { ElectionClients } from "./workload-clients.ts"
 import { ElectionWorld } from "./world.ts"
 
 export interface ElectionOutcome extends Pick<Observer, "phases" | "elections" | "wins"> {
@@ -33,6 +37,8 @@ export interface ElectionOutcome extends Pick<Observer, "phases" | "elections" |
   /** The requests that stalled or were lost, if the run has failed. */
   readonly stalled: ReadonlyArray<Exchange>
   readonly printed: ReadonlyArray<Printed>
+  /** The calls of the workload, if there is one. */
+  readonly calls: CallCounts | undefined
   /** What a simulated store holds at the end. */
   readonly storeKeys: StoreKeys | undefined
   /** The nodes as they were last seen. */
@@ -63,6 +69,7 @@ export async function runElection(
     waitsLong = true,
     onEvent = (): void => {},
     onEnd = (_: ElectionWorld): void => {},
+    onStoreReply = (_: StoreReply): void => {},
   } = {},
 ): Promise<ElectionOutcome> {
   install()
@@ -73,24 +80,43 @@ export async function runElection(
   const world = new ElectionWorld(spec, schedule, trace, data)
   world.timeline.after(until_ms, () => world.fail("cut short", `nothing failed in ${until_ms} ms`))
   // `onEnd` is also called if the run throws, since its warnings may explain that.
-  return new Runner(spec, world, onEvent).run(schedule, startLimit(spec, waitsLong)).finally(() => onEnd(world))
+  return new Runner(spec, world, schedule.seed, { onEvent, onStoreReply })
+    .run(schedule, startLimit(spec, waitsLong))
+    .finally(() => onEnd(world))
 }
+
+interface Listeners {
+  readonly onEvent: () => void
+  /** Gets the replies of the store that come before the schedule's faults have ended. */
+  readonly onStoreReply: (seen: StoreReply) => void
+}
+
+/** The hosts of steps that wait for an event. */
+const events: ReadonlyArray<string | undefined> = [
+  "elected",
+  "new-term",
+  "sender",
+  "acknowledger",
+] satisfies Array<NodeEvent>
 
 class Runner {
   readonly #spec: ElectionSpec
   readonly #world: ElectionWorld
   readonly #observer: Observer
   readonly #checks: EventChecks
+  readonly #clients: ElectionClients | undefined
   readonly #onEvent: () => void
   /** Steps that wait for an event. */
   #armed: Array<ElectionStep> = []
+  /** Steps that wait for a reply of the store. */
+  #awaitingReply: Array<ElectionStep> = []
   /** The number of steps whose event has come, and that wait for their `after_ms`. */
   #starting = 0
   #skipped = 0
   readonly #effective: Array<ElectionStep["do"]> = []
   #hasMetLeader = false
 
-  constructor(spec: ElectionSpec, world: ElectionWorld, onEvent: () => void) {
+  constructor(spec: ElectionSpec, world: ElectionWorld, seed: number, { onEvent, onStoreReply }: Listeners) {
     this.#onEvent = onEvent
     this.#spec = spec
     this.#world = world
@@ -99,6 +125,15 @@ class Runner {
       if (process?.status?.leads) this.#trigger("sender", id)
     }
     this.#checks = new EventChecks(spec, world, this.#observer)
+    world.onStoreReply = (id, seen) => {
+      onStoreReply(seen)
+      this.#triggerByReply(id, seen)
+    }
+
+    const { workload, timeout_ms } = spec
+    const onAcknowledged = (id: string): void => this.#trigger("acknowledger", id)
+    this.#clients = workload && new ElectionClients(world, { workload, timeout_ms, seed }, onAcknowledged)
+    world.onFault = (step) => this.#clients?.noteFault(step)
   }
 
   async run(
@@ -111,8 +146,10 @@ class Runner {
     const unwatchExitCode = watchExitCode(currentNode)
     const unwatchNativeCode = watchNativeCode()
     try {
-      // Slow links do not wait for the origin: the first election is the most contested one.
-      const others = steps.filter((step) => step.do !== "slow")
+      // Slow links do not wait for the origin: the first election is the most contested one. Neither does a reply,
+      // which may be the one that elects the first leader.
+      const others = steps.filter((step) => step.do !== "slow" && step.reply === undefined)
+      this.#awaitingReply = steps.filter((step) => step.reply !== undefined)
       for (const step of steps) {
         if (step.do === "slow") this.#begin({ ...step, after_ms: step.at_ms + (step.after_ms ?? 0) })
       }
@@ -120,7 +157,8 @@ class Runner {
       const hasOrigin = await this.#reach(origin, start_ms_max)
       if (hasOrigin) await this.#play(others)
       else for (const step of others) this.#skip(step, origin === "ready" ? "no node has started" : "no node has led")
-      await this.#pass(Number.POSITIVE_INFINITY, () => this.#starting === 0 && world.active.size === 0)
+      await this.#awaitEndOfFaults()
+      await this.#awaitReplies()
       if (hasOrigin && steps.length > 0) world.note("all faults have ended")
 
       // The faults of the checks "minority" and "failover" do not count.
@@ -135,6 +173,7 @@ class Runner {
         // Nodes that have just restarted may depose the first successor.
         await (lagging ? this.#checks.excuseChanges(() => this.#failOverWithStaleNodes()) : this.#failOver(false))
       }
+      if (this.#clients && world.failure === undefined) await this.#judgeWorkload(this.#clients)
     } finally {
       world.close()
       unwatchResources(world.timeline)
@@ -158,6 +197,7 @@ class Runner {
       hasHadFault: world.hasHadFault,
       stalled: failure ? world.traffic.stalled : [],
       printed: world.printed,
+      calls: this.#clients?.history.counts,
       storeKeys: world.store?.readKeys(),
       nodes: world.nodes.flatMap(({ sent, got }, i) => {
         const view = this.#observer.nodes[i]
@@ -187,8 +227,9 @@ class Runner {
       await this.#pass(Math.max(0, origin + step.at_ms - this.#world.now))
       const host = step.host === "leader" ? (this.#observer.leaders[0] ?? "elected") : step.host
       const aimed = host === undefined ? step : { ...step, host }
-      if (host === "elected" || host === "new-term" || host === "sender") this.#armed.push(aimed)
+      if (events.includes(host)) this.#armed.push(aimed)
       else this.#begin(aimed)
+      if (host === "acknowledger") this.#clients?.add()
     }
     // "hide" and "postpone" wait for an election that is already under way.
     const isNear = this.#armed.every((step) => step.do === "hide" || step.do === "postpone")
@@ -206,6 +247,43 @@ class Runner {
       left = this.#armed.length
       await this.#pass(Number.POSITIVE_INFINITY, () => this.#starting === 0)
       await this.#pass(steady_timeouts * this.#spec.timeout_ms, () => this.#armed.length < left)
+    }
+  }
+
+  async #awaitEndOfFaults(): Promise<void> {
+    await this.#pass(Number.POSITIVE_INFINITY, () => this.#starting === 0 && this.#world.active.size === 0)
+  }
+
+  /** Gives the steps that still wait for a reply a last chance, and lets their faults end. */
+  async #awaitReplies(): Promise<void> {
+    if (this.#awaitingReply.length > 0) {
+      await this.#pass(steady_timeouts * this.#spec.timeout_ms, () => this.#awaitingReply.length === 0)
+      for (const step of this.#awaitingReply.splice(0)) this.#skip(step, `no reply "${step.reply}" came`)
+      await this.#awaitEndOfFaults()
+    }
+    // The checks that follow allow no further fault.
+    this.#world.onStoreReply = () => {}
+  }
+
+  /** Brings back the nodes that the check "failover" has left down, makes the last reads, and judges all calls. */
+  async #judgeWorkload(clients: ElectionClients): Promise<void> {
+    const world = this.#world
+    const { timeout_ms, checks } = this.#spec
+    clients.stop()
+    await this.#checks.excuseChanges(async () => {
+      if (world.active.size > 0) world.note("all nodes are back")
+      world.heal()
+      const waits = readLast(clients, timeout_ms, Math.max(recoveryLimit(this.#spec), 20 * timeout_ms))
+      let next = waits.next()
+      for (; !next.done && world.failure === undefined; next = waits.next())
+        await this.#pass(Math.ceil(next.value.span_ms), next.value.isDone)
+      if (next.done && next.value !== undefined) world.fail(workloadFailure, next.value)
+    })
+
+    for (const check of checks) {
+      if (typeof check === "string" || check.rule?.kind !== "workload") continue
+      const problem = check.rule.findProblem(clients.history)
+      if (problem !== undefined) world.fail(check.name, problem)
     }
   }
 
@@ -294,7 +372,7 @@ class Runner {
       if (leaders.length === 1 && observer.now - Math.max(start, ...changes) >= steady_ms) return
     }
     if (!checks.includes(check)) return
-    const state = `leading now: ${observer.leaders.join(", ") || "none"}; elections: ${observer.elections.length - electionsBefore}`
+    const state = `leading now: ${observer.leaders.join(", ") || "none"}; elections in that time: ${observer.elections.length - electionsBefore}`
     const among = cutOff.length > 0 ? ` of the nodes other than ${cutOff.join(" and ")}` : ""
     this.#world.fail(
       check,
@@ -304,9 +382,19 @@ class Runner {
 
   #trigger(event: NodeEvent, host: string): void {
     if (event === "new-term") this.#world.noteNewTerm(host)
+    if (event === "elected") this.#clients?.noteElected(host)
     const step = this.#armed.find((armed) => armed.host === event)
     if (step === undefined) return
     this.#armed = this.#armed.filter((armed) => armed !== step)
+    const { host: _, ...hostless } = step
+    this.#begin(stepTable[step.do].fields.includes("host") ? { ...step, host } : hostless)
+  }
+
+  #triggerByReply(host: string, seen: StoreReply): void {
+    const step = this.#awaitingReply.find(({ at_ms, reply }) => at_ms <= this.#world.now && reply === kindOf(seen))
+    if (step === undefined) return
+    this.#awaitingReply = this.#awaitingReply.filter((other) => other !== step)
+    this.#world.note(`the store answers ${host}: ${step.reply}`)
     this.#begin({ ...step, host })
   }
 

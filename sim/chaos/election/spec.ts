@@ -1,5 +1,6 @@
 import type { Millis } from "../../../core/instant.ts"
 import {
+  callback,
   checkFields,
   type Fields,
   field,
@@ -11,10 +12,12 @@ import {
   number,
   oneOf,
   optional,
+  recordOf,
 } from "../../actions/fields.ts"
 import { type Unrepeatable, unrepeatables } from "../../async/errors.ts"
 import { lockStoreNames } from "../../docker/lock-store.ts"
-import type { Check } from "../property/check.ts"
+import { type Check, requireJudge } from "../property/check.ts"
+import type { ListedValues } from "../workload/history.ts"
 import { drift, type ElectionFault, faultNames, nodes_max, type Setup } from "./steps.ts"
 
 /** What one process can use. Messages and stored values are copied as JSON. */
@@ -85,13 +88,23 @@ const readyMade = ["term", "fencing", "overlap", "recovery", "failover", "stabil
 
 export type ElectionCheck = (typeof readyMade)[number] | Check<ElectionRun>
 
+/** How clients add values at a node, and list them. Both functions run in the process of any node, and get its status. */
+export interface ElectionWorkload<Status extends NodeStatus = NodeStatus> {
+  /** Adds a new whole number. A result of `false` refuses it, an error leaves it unknown, and any other result acknowledges it. */
+  add(node: Status, value: number): unknown
+  /** Lists all values. A node that must not answer, such as a follower, throws or returns undefined. */
+  list(node: Status): ListedValues | undefined | Promise<ListedValues | undefined>
+}
+
 /** Your election, and what it promises. */
-export interface ElectionSpec<Message = unknown> {
+export interface ElectionSpec<Message = unknown, Status extends NodeStatus = NodeStatus> {
   /** Your longest election timeout, or the length of your lease. Faults scale with it. */
   readonly timeout_ms: Millis
   readonly checks: ReadonlyArray<ElectionCheck>
   /** Runs at every boot of a node. Returns a function that reports its status, and changes nothing. */
-  start(node: ElectionNode<Message>): (() => NodeStatus) | Promise<() => NodeStatus>
+  start(node: ElectionNode<Message>): (() => Status) | Promise<() => Status>
+  /** Clients that add and list values throughout the run, for the checks `noLostWrites()` and `noStaleReads()`. */
+  readonly workload?: ElectionWorkload<Status>
   /**
    * One more process, with the ID "store". "redis" and "postgres" are simulated servers, which real clients reach at any
    * address. A function is a store of your own: it can listen at the host "store". Drawn schedules freeze it and
@@ -124,20 +137,23 @@ export interface ElectionSpec<Message = unknown> {
   readonly allow?: ReadonlyArray<Unrepeatable>
 }
 
-const callback = field("a function", (value) => typeof value === "function")
-
 const store = field(
   '"redis", "postgres" or a function',
   (value) => typeof value === "function" || lockStoreNames.some((name) => name === value),
 )
 
-export function setupOf({ store, transport }: Partial<ElectionSpec>): Setup {
+export function setupOf({ store, transport, workload }: Partial<ElectionSpec>): Setup {
   const hasServer = typeof store === "string"
-  return { hasServer, hasStore: store !== undefined, isStream: hasServer || transport === "stream" }
+  return {
+    hasServer,
+    hasStore: store !== undefined,
+    hasWorkload: workload !== undefined,
+    isStream: hasServer || transport === "stream",
+  }
 }
 
 const check = field(
-  `"${readyMade.join('", "')}", always(), eventually() or sometimes()`,
+  `"${readyMade.join('", "')}", always(), eventually(), sometimes(), noLostWrites() or noStaleReads()`,
   (value) => readyMade.some((name) => name === value) || (isRecord(value) && value.rule !== undefined),
 )
 
@@ -150,6 +166,7 @@ export function checkSpec(spec: ElectionSpec): void {
     timeout_ms: number("at least 10 milliseconds", 10),
     checks: listOf(check),
     start: callback,
+    workload: optional(recordOf({ add: callback, list: callback })),
     store: optional(store),
     transport: optional(oneOf(setup.hasServer ? ["stream"] : ["datagram", "stream"])),
     simulateSockets: optional(flag),
@@ -164,6 +181,11 @@ export function checkSpec(spec: ElectionSpec): void {
   checkFields(spec, fields, "an election", {})
 
   if (spec.checks.length === 0 || spec.sizes?.length === 0) throw new TypeError("checks and sizes must not be empty")
+  if (spec.workload) requireJudge(spec.checks)
+  for (const check of spec.workload ? [] : spec.checks) {
+    if (typeof check !== "string" && check.rule?.kind === "workload")
+      throw new TypeError(`the check "${check.name}" needs a workload`)
+  }
   if (spec.sizes?.includes(1) && spec.checks.includes("failover"))
     throw new TypeError('the check "failover" needs at least two nodes')
   if (spec.checks.includes("minority") && spec.sizes?.some((size) => size < (setup.hasStore ? 2 : 3)))

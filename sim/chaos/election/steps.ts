@@ -12,6 +12,7 @@ import {
   optional,
   share,
   signedMillis,
+  text,
 } from "../../actions/fields.ts"
 import { checkAction } from "../../actions/row.ts"
 import type { FaultKind } from "../property/arbitraries.ts"
@@ -71,9 +72,12 @@ export interface ElectionStep {
   readonly do: StepName
   /**
    * The host to hit: a node, "store" or "leader". "elected", "new-term" and "sender" wait for a win, a higher term, or
-   * a leader's message.
+   * a leader's message. "acknowledger" waits until a node acknowledges a write of the workload, and "requester" until
+   * the store sends a node the step's `reply`.
    */
   readonly host?: string
+  /** The kind of reply that the host "requester" waits for, as a failure prints it. */
+  readonly reply?: string
   /** How long the fault is delayed after `at_ms`, or after the event that `host` waits for. */
   readonly after_ms?: Millis
   /** Whether the fault ends early, when the next step with this flag begins. */
@@ -103,12 +107,13 @@ export interface ElectionSchedule {
   readonly steps: ReadonlyArray<ElectionStep>
 }
 
-/** The transport and store of an election, which decide the steps that it can have. */
+/** The transport, store and workload of an election, which decide the steps that it can have. */
 export interface Setup {
   readonly isStream: boolean
   readonly hasStore: boolean
   /** Whether the store is a simulated Redis or Postgres. */
   readonly hasServer: boolean
+  readonly hasWorkload?: boolean
 }
 
 interface Row {
@@ -284,8 +289,10 @@ export function checkElectionSchedule(schedule: ElectionSchedule, setup: Setup):
   checkFields(schedule, parts, "a schedule", {})
 
   const ids = [...nodeIds(schedule.size), ...(setup.hasStore ? ["store"] : [])]
+  const ofWorkload = setup.hasWorkload ? ["acknowledger"] : []
+  const ofStore = setup.hasStore ? ["requester"] : []
   const known = {
-    host: oneOf(["leader", "elected", "new-term", "sender", ...ids]),
+    host: oneOf(["leader", "elected", "new-term", "sender", ...ofWorkload, ...ofStore, ...ids]),
     other: oneOf(ids),
     share,
     step_ms: signedMillis,
@@ -293,10 +300,19 @@ export function checkElectionSchedule(schedule: ElectionSchedule, setup: Setup):
     grace_ms: optional(millis),
   }
   const row = (name: StepName) => ({
-    fields: Object.fromEntries(stepTable[name].fields.map((key) => [key, known[key]])),
+    fields: {
+      // An outage always hits the store, but it can wait for an acknowledgement.
+      ...(name === "outage" && setup.hasWorkload && { host: optional(oneOf(ofWorkload)) }),
+      ...Object.fromEntries(stepTable[name].fields.map((key) => [key, known[key]])),
+      ...(setup.hasStore && { reply: optional(text) }),
+    },
   })
   const rows = Object.fromEntries(stepNames(setup).map((name) => [name, row(name)]))
   const timing = { at_ms: millis, for_ms: millis, after_ms: optional(millis), untilNext: optional(flag) }
 
-  for (const [i, step] of schedule.steps.entries()) checkAction(rows, "do", step, `step ${i + 1}`, {}, timing)
+  for (const [i, step] of schedule.steps.entries()) {
+    checkAction(rows, "do", step, `step ${i + 1}`, {}, timing)
+    if ((step.host === "requester") !== (step.reply !== undefined))
+      throw new TypeError(`step ${i + 1} needs both the host "requester" and a reply, or neither`)
+  }
 }

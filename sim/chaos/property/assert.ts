@@ -6,6 +6,8 @@ import { checkOptionNames } from "../../cluster/arguments.ts"
 import { savesFailures } from "../../session/save-file.ts"
 import { foldRepeats } from "../fold-repeats.ts"
 import type { Failure } from "../suite.ts"
+import type { CallCounts } from "../workload/history.ts"
+import { countCalls } from "../workload/verdicts.ts"
 import type { Check } from "./check.ts"
 import { ClusterTarget } from "./cluster-target.ts"
 import { addCoverage, type Coverage } from "./coverage.ts"
@@ -13,6 +15,7 @@ import { describeServices } from "./describe-services.ts"
 import { type Effect, reportUntested } from "./effects.ts"
 import { andThen, checkFastCheck, type FastCheck, runProperty, type Searched } from "./fast-check.ts"
 import { describeSpared, HostTour } from "./host-tour.ts"
+import { withoutNeedlessSettings, withServiceHosts } from "./kept-schedule.ts"
 import { leftOutOf } from "./left-out.ts"
 import {
   type RunOf,
@@ -24,7 +27,7 @@ import {
   surveyPlacement,
   withAfterRun,
 } from "./run-schedule.ts"
-import type { Schedule, WrittenSchedule } from "./schedule.ts"
+import type { ClusterSchedule, Schedule, WrittenSchedule } from "./schedule.ts"
 import { inContext } from "./schedule-arbitrary.ts"
 import { askedRuns, ChaosError, describePass, describeShrinking, Search } from "./search.ts"
 import { withoutDefaults } from "./short-schedule.ts"
@@ -84,6 +87,7 @@ export function assertProperty<S extends Schedule, FC extends FastCheck = typeof
   const hosts = new Set<string>()
   const hitHosts = new Set<string>()
   const stayedDown: Array<StayedDown> = []
+  const calls: Array<CallCounts> = []
   const tour =
     options.setup &&
     new HostTour({
@@ -91,7 +95,12 @@ export function assertProperty<S extends Schedule, FC extends FastCheck = typeof
       limit_ms: Math.max(...all.map(({ limit_ms = 0 }) => limit_ms)),
       survey: (settings) => surveyPlacement(settings, ofRuns),
     })
-  const drawn = inContext(fc, schedules, { keepsMembers: !fitsAnyMembers, listed, tour })
+  const drawn = inContext(fc, schedules, {
+    keepsMembers: !fitsAnyMembers,
+    listed,
+    tour,
+    hasWorkload: options.workload !== undefined,
+  })
   const numRuns = askedRuns(fc, options)
   const enoughRuns = ({ target }: S): number | undefined =>
     numRuns === undefined && target === "cluster" ? clusterRuns : undefined
@@ -106,6 +115,7 @@ export function assertProperty<S extends Schedule, FC extends FastCheck = typeof
       for (const { name } of outcome.run.cluster.world.hosts) hosts.add(name)
       for (const name of outcome.run.hitHosts) hitHosts.add(name)
       stayedDown.push(...outcome.run.stayedDown)
+      if (outcome.run.workloadHistory) calls.push(outcome.run.workloadHistory.counts)
     }
     return outcome
   })
@@ -113,13 +123,12 @@ export function assertProperty<S extends Schedule, FC extends FastCheck = typeof
   return andThen(searched, (result): Required<PropertyResult> => {
     const runs = covered.length
     const coverage = covered.reduce(addCoverage)
-    const counts = {
-      fault: effects.length,
-      election: coverage.elections,
-      "acknowledged write": coverage.acknowledgedWrites,
-    }
+    // The test of a stack is not about the managers' elections and writes.
+    const ofRaft = { election: coverage.elections, "acknowledged write": coverage.acknowledgedWrites }
+    const counts = { fault: effects.length, ...(options.workload ? countCalls(calls) : !options.setup && ofRaft) }
     const passed = [
       describePass(all, runs, counts),
+      ...(options.setup && !options.workload ? describeMissingWorkload(checks) : []),
       ...describeStayedDown(stayedDown),
       ...describeSpared(hosts, hitHosts),
       ...describeOrchestrator(policy, checks),
@@ -127,6 +136,11 @@ export function assertProperty<S extends Schedule, FC extends FastCheck = typeof
     return { summary: reportUntested(passed.join(" "), listed, effects), ...result, runs, coverage }
   }) as Searched<FC, Required<PropertyResult>>
 }
+
+const describeMissingWorkload = (checks: ReadonlyArray<Pick<Check<never>, "name" | "rule">>): Array<string> =>
+  checks
+    .filter(({ rule }) => rule?.kind === "workload")
+    .map(({ name }) => `Without a workload, "${name}" has judged only the managers' state, and not your data.`)
 
 const policyOfRun = (run: ChaosRun): Policy | undefined =>
   run instanceof ClusterTarget ? run.cluster.world.policy : undefined
@@ -210,10 +224,39 @@ export function searchSchedules<S extends Steps>(
       const first = explain(search.failed.failure, search.failed, heading)
       throw new ChaosError(`a schedule failed once and passed when it was run again: ${cause}.\n\n${first}`, schedule)
     }
-    const repeat = `the schedule, for a regression test:\n  ${JSON.stringify(shorten?.(schedule) ?? schedule)}`
-    throw new ChaosError(`${explain(again.failure, again, heading)}\n\n${repeat}`, schedule)
+    const kept = toKeep(schedule, { ...again, failure: again.failure }, play)
+    const repeat = `the schedule, for a regression test:\n  ${JSON.stringify(shorten?.(kept.schedule) ?? kept.schedule)}`
+    throw new ChaosError(`${explain(kept.outcome.failure, kept.outcome, heading)}\n\n${repeat}`, kept.schedule)
   }
   return andThen(runProperty(fc, schedules, passes, parameters), conclude)
+}
+
+type Failed = Explainable & { readonly failure: Failure }
+
+/** The form of a failed schedule that is best to keep as a test, with its run. */
+function toKeep<S extends Steps>(
+  schedule: S,
+  outcome: Failed,
+  play: (schedule: S) => Explainable,
+): { readonly schedule: S; readonly outcome: Failed } {
+  if (!(outcome.run instanceof ClusterTarget)) return { schedule, outcome }
+  // A run on a cluster has a cluster's schedule.
+  const given = schedule as S & ClusterSchedule
+  const failureOf = (other: ClusterSchedule): Failed | undefined => {
+    try {
+      const { failure, reached, steps, run } = play(other as S & ClusterSchedule)
+      return failure?.kind === outcome.failure.kind ? { failure, reached, steps, run } : undefined
+    } catch (error) {
+      // The setup may count on the number of workers, and a service may not run in another placement.
+      if (error instanceof TypeError) return undefined
+      throw error
+    }
+  }
+  const fails = (other: ClusterSchedule): boolean => failureOf(other) !== undefined
+
+  const kept = withoutNeedlessSettings(withServiceHosts(given, outcome.run.stepTargets, fails), fails)
+  const last = failureOf(kept)
+  return last ? { schedule: kept as S & ClusterSchedule, outcome: last } : { schedule, outcome }
 }
 
 function explain(failure: Failure, { steps, run }: Explainable, heading: string): string {

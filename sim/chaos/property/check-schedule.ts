@@ -25,11 +25,12 @@ import type { StepTiming } from "./player.ts"
 import { partitionShapes } from "./progress.ts"
 import { eventWords } from "./protocol-events.ts"
 import type { ClusterSchedule, ShortRaftSchedule, WrittenSchedule } from "./schedule.ts"
+import { hostFieldsOf, referenceIn } from "./service-hosts.ts"
 
-const timing = {
-  on: optional(recordOf({ event: oneOf(Object.keys(eventWords)), within_ms: millis })),
+const timingWith = (events: ReadonlyArray<string>): Readonly<Record<string, Field>> => ({
+  on: optional(recordOf({ event: oneOf(events), within_ms: millis })),
   for_ms: optional(millis),
-}
+})
 
 const partitionFields = (name: Field) => ({ minority: listOf(name), shape: oneOf(partitionShapes) })
 
@@ -91,13 +92,17 @@ function checkClusterSchedule(schedule: ClusterSchedule, operations: Operations)
     operation: { fields: { operation: recordOf({ kind, n: integer(0), m: integer(0) }) } },
   }
 
+  const timing = timingWith([...Object.keys(eventWords), "acknowledges"])
+
   for (const [i, step] of schedule.steps.entries()) {
+    // Only the run knows its services.
+    const references = hostFieldsOf(step).flatMap(([, host]) => (referenceIn(host) ? host : []))
     checkAction(
       rows,
       "do",
       step,
       `step ${i + 1}`,
-      { hosts },
+      { hosts: [...hosts, ...references] },
       { wait_ms: millis, settleAfter_ms: optional(millis), ...timing },
     )
     checkEnding(step, clusterEnding(step), `step ${i + 1}`)
@@ -116,6 +121,7 @@ function checkRaftSchedule(schedule: ShortRaftSchedule): void {
   linkConditions.check(schedule.clientNetwork ?? {}, "clientNetwork", {})
   diskConditions.check(schedule.disk ?? {}, "disk", {})
   const scope = { members: schedule.size + (schedule.spares ?? 0) }
+  const timing = timingWith(Object.keys(eventWords))
   for (const [i, step] of schedule.steps.entries()) {
     checkFields(step, { fault: object, run_ms: millis, ...timing }, `step ${i + 1}`, scope)
     checkAction(groupRows, "type", step.fault, `step ${i + 1}`, scope)

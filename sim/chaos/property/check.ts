@@ -5,6 +5,7 @@ import { checkOptionNames, type Duration, shown, toMillis } from "../../cluster/
 import { type Checker, SafetyViolation } from "../../raft/observation.ts"
 import { EventLimitError } from "../../time/event-queue.ts"
 import { OrchestrationViolation } from "../cluster/observation.ts"
+import type { WorkloadHistory } from "../workload/history.ts"
 import type { ChaosRun, RunUntil, Target } from "./target.ts"
 
 /** One check during one run. Its methods return what is wrong, or undefined. */
@@ -25,12 +26,13 @@ export interface Watcher {
   wasReached?(): boolean
 }
 
-type TimedRun = Pick<ChaosRun, "now">
+export type TimedRun = Pick<ChaosRun, "now">
 
 /** A user's check as data, for runs in which time passes asynchronously. */
 export type Rule<Run> =
   | { readonly kind: "always" | "sometimes"; readonly condition: Condition<Run> }
   | { readonly kind: "eventually"; readonly condition: Condition<Run>; readonly within: Millis }
+  | { readonly kind: "workload"; readonly findProblem: (history: WorkloadHistory) => string | undefined }
 
 /** Something that must hold in a run. `always`, `eventually`, `sometimes` and the ready-made checks create them. */
 export interface Check<Run extends TimedRun = ChaosRun> {
@@ -116,6 +118,12 @@ export function checkList(method: string, checks: ReadonlyArray<Pick<Check, "nam
   if (!Array.isArray(checks) || checks.length === 0 || !checks.every(isCheck)) {
     throw new TypeError(`${method} takes a list of checks, such as [oneLeaderPerTerm(), noLostWrites()]`)
   }
+}
+
+/** Throws if a workload has no check that judges it. Such a test would pass whatever its clients saw. */
+export function requireJudge(checks: ReadonlyArray<string | Pick<Check<never>, "rule">>): void {
+  if (!checks.some((check) => typeof check !== "string" && check.rule?.kind === "workload"))
+    throw new TypeError("a workload needs the check noLostWrites() or noStaleReads(), which judge its calls")
 }
 
 /** The least time for which `always` and `sometimes` go on looking after all faults have ended. */

@@ -8,9 +8,11 @@ import type { LogHistory } from "../cluster/log-history.ts"
 import { Monitor } from "../cluster/monitor.ts"
 import type { Checker } from "../cluster/observation.ts"
 import { checkRecovery } from "../liveness/recovery.ts"
-import { type Check, eventually } from "./check.ts"
+import { findLostWrite, findStaleRead } from "../workload/verdicts.ts"
+import { type Check, CheckMisuse, eventually, type TimedRun } from "./check.ts"
 import { ClusterTarget } from "./cluster-target.ts"
 import { leftOutOf } from "./left-out.ts"
+import type { ChaosRun } from "./target.ts"
 
 /** Checks that no two members win the election of one term. */
 export const oneLeaderPerTerm = (): Check => ({
@@ -42,10 +44,14 @@ export const oneLeaderPerTerm = (): Check => ({
   },
 })
 
-/** Checks that every write that was acknowledged is still there when all faults have ended. */
-export const noLostWrites = (): Check => ({
+/**
+ * Checks that every write that was acknowledged is still there when all faults have ended. With a `workload`, these are
+ * your own writes, and no read may have a value that was refused or never sent. Without one, they are writes to Drydock's Raft.
+ */
+export const noLostWrites = <Run extends TimedRun = ChaosRun>(): Check<Run> => ({
   name: "no lost writes",
   fitsAnyMembers: true,
+  rule: { kind: "workload", findProblem: findLostWrite },
   // A group's registers are overwritten, so a last read cannot show a loss. These checkers see it in the logs.
   raftCheckers: () => [new LeaderCompleteness(), new StateMachineSafety(), new CommittedIsDurable()],
   watch: (_, target) => ({
@@ -54,17 +60,33 @@ export const noLostWrites = (): Check => ({
       const lost = target instanceof ClusterTarget ? target.lostWrites : []
       return unread ?? (lost.length > 0 ? `the acknowledged write of client ${lost.join(", ")} is gone` : undefined)
     },
+    last: () => target.workloadHistory && findLostWrite(target.workloadHistory),
   }),
 })
 
+/** Checks that every read of the `workload` has all values that were acknowledged before that read began. */
+export const noStaleReads = <Run extends TimedRun = ChaosRun>(): Check<Run> => ({
+  name: "no stale reads",
+  fitsAnyMembers: true,
+  rule: { kind: "workload", findProblem: findStaleRead },
+  watch(_, { workloadHistory }) {
+    if (workloadHistory === undefined) throw new CheckMisuse("noStaleReads() needs the option workload")
+    return { last: () => findStaleRead(workloadHistory) }
+  },
+})
+
 /**
- * Checks that one order of all reads and writes agrees with real time and explains every result. A search that gives up
- * fails too.
+ * Checks that one order of all reads and writes of Drydock's Raft agrees with real time and explains every result. A
+ * search that gives up fails too.
  */
 export const linearizable = (): Check => ({
   name: "linearizability",
   fitsAnyMembers: true,
   watch: (_, target) => ({
+    begin() {
+      if (target.workloadHistory)
+        throw new CheckMisuse("linearizable() judges only Drydock's own Raft: for a workload, use noStaleReads()")
+    },
     finish(runUntil) {
       const unread = target.readAll(runUntil)
       if (unread !== undefined) return unread

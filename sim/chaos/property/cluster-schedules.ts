@@ -7,17 +7,18 @@ import { faultKinds, operatorKinds, routineKinds } from "../../actions/row.ts"
 import { clusterEnding, clusterRows } from "../../actions/table.ts"
 import { type Duration, toMillis } from "../../cluster/arguments.ts"
 import { drawRoutines, withoutOrphans } from "../routines/draw.ts"
+import { afterAcknowledgements } from "./acknowledged-faults.ts"
 import { checkCount, checkOptions, type ScheduleOptions } from "./arbitraries.ts"
 import { choose, drawPartition, drawSteps, type StepSource } from "./draw-steps.ts"
 import { effectOf } from "./effects.ts"
 import type { FastCheck } from "./fast-check.ts"
-import { type HostTour, named } from "./host-tour.ts"
+import { named } from "./host-tour.ts"
 import { withLostAnswers } from "./lost-answers.ts"
 import { operatorDraws } from "./operator-steps.ts"
 import type { Draft, Step } from "./player.ts"
 import { drawReleaseHistory } from "./release-histories.ts"
 import type { ClusterAction, ClusterSchedule, ClusterSettings, ClusterStep } from "./schedule.ts"
-import { draftArbitrary } from "./schedule-arbitrary.ts"
+import { type DrawContext, draftArbitrary } from "./schedule-arbitrary.ts"
 
 export interface ClusterScheduleOptions extends ScheduleOptions {
   /**
@@ -27,6 +28,8 @@ export interface ClusterScheduleOptions extends ScheduleOptions {
   readonly managers?: number
   /** The number of workers. Default: 0. */
   readonly workers?: number
+  /** The most faults in a schedule. Each action of an operator counts as one. Default: as many as there are steps. */
+  readonly maxFaults?: number
   /**
    * The longest wait that is drawn. Default: "2s", or with workers "20s". With a `setup`, the first runs also lose each
    * host until the cluster has settled without it.
@@ -40,17 +43,21 @@ export interface ClusterScheduleOptions extends ScheduleOptions {
 
 /** Schedules of faults and concurrent writers for a whole cluster. They shrink to fewer and simpler steps. */
 export function clusterSchedules(fc: FastCheck, options: ClusterScheduleOptions = {}): Arbitrary<ClusterSchedule> {
-  const names = ["managers", "workers", "maxWait", "fromStart"]
+  const names = ["managers", "workers", "maxFaults", "maxWait", "fromStart"]
   checkOptions(fc, "clusterSchedules", options, names, [...faultKinds, ...operatorKinds])
   flag.check(options.fromStart ?? false, "fromStart", {})
   const { managers = 3, workers = 0 } = options
   checkCount("managers", managers, 1, 7)
   checkCount("workers", workers, 0, 1_000)
+  checkCount("maxFaults", options.maxFaults ?? 1, 1, 10_000)
   const maxWait_ms = toMillis("maxWait", options.maxWait ?? (workers > 0 ? "20s" : "2s"))
   const fixed = options.faults?.includes("membership") ? options : { ...options, managers }
   const drafts = draftArbitrary(
     fc,
-    (random, context) => drawWithFault(random, context?.keepsMembers ? fixed : options, maxWait_ms, context?.tour),
+    (random, context) => {
+      const { settings, steps } = drawWithFault(random, context?.keepsMembers ? fixed : options, maxWait_ms, context)
+      return { settings, steps: withFaultsUpTo(options.maxFaults ?? steps.length, steps, maxWait_ms) }
+    },
     options.faults,
   )
   return drafts.map(({ settings, steps }) => ({
@@ -61,7 +68,8 @@ export function clusterSchedules(fc: FastCheck, options: ClusterScheduleOptions 
       // An `activate` has to reach the host that was drained, so no event chooses the host of these steps.
       if (["drain", "pause", "activate"].includes(action.do)) return { ...action, wait_ms: timing.wait_ms }
       // An event may pick any manager. A user's filter that spares some host must not take the step for harmless.
-      const aimed = timing.on && "host" in action ? { ...action, host: "leader" } : action
+      const aimed =
+        timing.on && timing.on.event !== "acknowledges" && "host" in action ? { ...action, host: "leader" } : action
       return { ...aimed, ...timing }
     }),
   }))
@@ -76,14 +84,29 @@ const stepsWithRoutines = 30
 /** How often a run without a fault is drawn again. The options may allow no fault at all. */
 const redraws_max = 8
 
+type Steps = ReadonlyArray<Step<ClusterAction>>
+
 const isFault = ({ action }: Step<ClusterAction>): boolean => effectOf(action.do, undefined, false) !== undefined
+
+/** Leaves out the faults after the first `count`. Their time still passes, so that the earlier faults can take effect. */
+function withFaultsUpTo(count: number, steps: Steps, maxWait_ms: Millis): Steps {
+  const kept: Array<Step<ClusterAction>> = []
+  let faults = 0
+  for (const step of steps) {
+    const before = kept.at(-1)
+    if (!isFault(step) || ++faults <= count) kept.push(step)
+    else if (before && before.wait_ms < maxWait_ms)
+      kept[kept.length - 1] = { ...before, wait_ms: Math.min(maxWait_ms, before.wait_ms + step.wait_ms) }
+  }
+  return kept
+}
 
 /** Draws a run that has a fault. It begins with the loss of a host, if the tour has one left. */
 function drawWithFault(
   random: Random,
   options: ClusterScheduleOptions,
   maxWait_ms: Millis,
-  tour: HostTour | undefined,
+  context: DrawContext | undefined,
 ): Draft<ClusterSettings, ClusterAction> {
   let run = drawRun(random, options, maxWait_ms)
   for (let redraws = 0; redraws < redraws_max && !run.steps.some(isFault); redraws++)
@@ -91,12 +114,15 @@ function drawWithFault(
   // Routines are drawn last, so that listing them changes nothing else that a seed draws.
   const draft = { settings: run.settings, steps: [...run.steps, ...run.drawRoutines()] }
 
-  if (tour === undefined) return draft
-  return tour.addLoss(random, draft, {
-    faults: options.faults ?? faultKinds,
+  if (context?.tour === undefined) return draft
+  const { faults = faultKinds, maxSteps = Math.max(singleSteps, draft.steps.length) } = options
+  const toured = context.tour.addLoss(random, draft, {
+    faults,
     maxWait_ms: options.maxWait === undefined ? Number.POSITIVE_INFINITY : maxWait_ms,
-    room: Math.min(draft.steps.length, (options.maxSteps ?? Math.max(singleSteps, draft.steps.length)) - 1),
+    room: Math.min(draft.steps.length, maxSteps - 1),
   })
+  if (!context.hasWorkload) return toured
+  return { ...toured, steps: afterAcknowledgements(random, toured.steps, { faults, maxWait_ms, maxSteps }) }
 }
 
 /** A run's single steps, and a function that draws the routines after them. */

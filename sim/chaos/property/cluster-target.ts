@@ -24,13 +24,15 @@ import { type OperatorRequest, outcomeOf, releaseRefusal } from "../cluster/oper
 import { bearableLosses, checkFailover } from "../liveness/failover.ts"
 import { checkHistory, type HistoryVerdict } from "../raft/check-history.ts"
 import type { ClientHistory } from "../raft/history.ts"
+import type { WorkloadHistory } from "../workload/history.ts"
 import { CheckMisuse } from "./check.ts"
 import { type Coverage, CoverageMeter } from "./coverage.ts"
 import { type Effect, Effects, effectOf } from "./effects.ts"
 import { hasFaults, IdleSteps, isNeedless } from "./idle-steps.ts"
+import type { StepTarget } from "./kept-schedule.ts"
 import { hostsOf, LastingFaults } from "./lasting-faults.ts"
 import { ManagerMonitor } from "./manager-monitor.ts"
-import { selectedNames, withNames } from "./operator-steps.ts"
+import { isNumbered, selectedNames, withNames } from "./operator-steps.ts"
 import { playSteps, type Stage } from "./player.ts"
 import {
   awaitCatchUp,
@@ -43,8 +45,10 @@ import {
   requireMajority,
 } from "./progress.ts"
 import type { ClusterAction, ClusterSchedule } from "./schedule.ts"
+import { hostFieldsOf, referenceIn, ServiceHosts } from "./service-hosts.ts"
 import { Settling, settling_ms_max, settlingPoll_ms } from "./settling.ts"
 import { SharedList } from "./shared-list.ts"
+import { StackClients, type StackWorkload } from "./stack-clients.ts"
 import { type StayedDown, watchLoss } from "./stayed-down.ts"
 import { StepNames } from "./step-names.ts"
 import { type ClusterRun, lastRead_ms, offset, type RunUntil, type Target } from "./target.ts"
@@ -66,6 +70,8 @@ export const clusterOptionNames = [
 export interface ClusterTargetOptions extends Pick<ClusterOptions, (typeof clusterOptionNames)[number]> {
   /** Prepares the cluster before the first step, for example with `deploy` and `converge`. */
   readonly setup?: ((cluster: Cluster) => void) | undefined
+  /** Clients that add and list values in your stack throughout the run, for `noLostWrites()` and `noStaleReads()`. */
+  readonly workload?: StackWorkload | undefined
   /** Receives each operation and event as a line. */
   readonly log?: ((at_ms: Millis, line: string) => void) | undefined
   /** For Drydock's own suites: more kinds for the step `operation`. */
@@ -86,6 +92,8 @@ export class ClusterTarget implements Target, ClusterRun {
   readonly stayedDown: Array<StayedDown> = []
   /** The requests that the operator's steps have sent to the managers. */
   readonly requests: Array<OperatorRequest> = []
+  /** The hosts in the steps so far that a reference to a service could replace. */
+  readonly stepTargets: Array<StepTarget> = []
   healedAt: Millis | undefined
   stall: string | undefined
   readonly #schedule: ClusterSchedule
@@ -105,6 +113,8 @@ export class ClusterTarget implements Target, ClusterRun {
   #hasServices = false
   /** Whether the cluster has settled since all faults ended. */
   #hasSettled = false
+  /** When all faults ended last. The test of failover can bring some back after `healedAt`. */
+  #faultsEndedAt: Millis | undefined
   #writeAt: Millis = Number.POSITIVE_INFINITY
   #writes = 0
   readonly #names: StepNames
@@ -112,6 +122,8 @@ export class ClusterTarget implements Target, ClusterRun {
   readonly #selected: Array<object> = []
   readonly #list: SharedList
   readonly #hasClients: boolean
+  readonly #serviceHosts: ServiceHosts
+  readonly #workload: StackClients | undefined
   /** The writes that were acknowledged before the last read began. */
   #due: ReadonlySet<number> = new Set()
   #lastRead: ReadonlyArray<number> | undefined
@@ -154,6 +166,8 @@ export class ClusterTarget implements Target, ClusterRun {
 
     this.#names = new StepNames(this.cluster.world, schedule)
     this.#list = new SharedList(this.cluster)
+    this.#serviceHosts = new ServiceHosts(this.cluster.world)
+    this.#workload = options.workload && new StackClients(this.cluster, options.workload)
     this.#hasClients =
       writeEvery_ms !== undefined || steps.some((step) => ["read", "write", "partial-partition"].includes(step.do))
     const { log } = options
@@ -203,7 +217,22 @@ export class ClusterTarget implements Target, ClusterRun {
   }
 
   get acknowledgedWrites(): number {
-    return this.#list.acknowledged.length
+    return this.workloadHistory?.acknowledged.size ?? this.#list.acknowledged.length
+  }
+
+  get workloadHistory(): WorkloadHistory | undefined {
+    return this.#workload?.history
+  }
+
+  startWorkload(runUntil: RunUntil): string | undefined {
+    return this.#workload?.start(runUntil)
+  }
+
+  finishWorkload(runUntil: RunUntil): string | undefined {
+    if (this.#workload === undefined) return undefined
+    this.heal(runUntil)
+    this.settle(runUntil, () => false)
+    return this.#workload.finish(runUntil)
   }
 
   /** Acknowledged writes that the last read lacks. */
@@ -284,7 +313,9 @@ export class ClusterTarget implements Target, ClusterRun {
 
     this.#awaitStops(runUntil)
     const lost = losses.map(({ type, host }) => `${host} ${type === "crash" ? "down" : "cut off"}`)
-    this.#note(`the cluster has to go on with ${lost.join(" and ")}, and no other fault`)
+    const words = `the cluster has to go on with ${lost.join(" and ")}, and no other fault`
+    this.#note(words)
+    this.workloadHistory?.noteFault(words)
     const missing = checkFailover(cluster, losses, runUntil)
     // Without a quorum there was no verdict.
     if (quorumProblem(cluster.world) === undefined) this.#failovers++
@@ -299,7 +330,7 @@ export class ClusterTarget implements Target, ClusterRun {
       // The first fault then has a write to lose.
       this.#perform({ do: "write", host: "leader" })
       this.afterEvent()
-      runUntil(() => this.acknowledgedWrites > 0, writeEvery_ms)
+      runUntil(() => this.#list.acknowledged.length > 0, writeEvery_ms)
     }
     if (writeEvery_ms !== undefined) this.#writeAt = this.now + writeEvery_ms / 2
 
@@ -315,8 +346,12 @@ export class ClusterTarget implements Target, ClusterRun {
         const line = `${offset(this.now)} ${words}`
         this.steps.splice(place, 0, line)
         if (isIdle || this.#actions === before) this.#idle.add(line)
-        else this.#idle.addIfRefused(line, this.#effect)
+        else {
+          this.#idle.addIfRefused(line, this.#effect)
+          if (this.#effect) this.workloadHistory?.noteFault(words)
+        }
       }
+      this.#workload?.hurry()
       this.afterEvent()
       return this.#actions > before
     }
@@ -329,10 +364,16 @@ export class ClusterTarget implements Target, ClusterRun {
       aim: (action, member) => this.#aim(action, member),
       // A step that still names "leader" was skipped.
       ending: (action) => (Object.values(action).includes("leader") ? undefined : clusterEnding(action)),
-      perform: (action, isTriggered) => {
-        this.#names.checkContainer(action)
-        this.#selected.push(selectedNames(this.cluster.world, action))
+      sendWrites: () => {
+        if (this.#workload === undefined)
+          throw new CheckMisuse('a step waits for "acknowledges", which needs a workload')
+        return this.#workload.addEverywhere()
+      },
+      perform: (given, isTriggered) => {
+        const action = this.#serviceHosts.resolve(given)
         const aimed = this.#aim(action, undefined)
+        this.#names.checkContainer(action)
+        this.#select(action, aimed)
         const due = this.#faults.begin(aimed)
         this.#effect = effectOf(action.do, (clusterRows as AnyRows)[action.do]?.kind, isTriggered)
         const hasHit = this.cluster.world.network.messageFaults.watchAdded(() => {
@@ -376,6 +417,7 @@ export class ClusterTarget implements Target, ClusterRun {
       this.#list.write(`manager${1 + (this.#writes++ % this.#schedule.managers)}`)
     }
     this.#list.afterEvent()
+    this.#workload?.afterEvent()
   }
 
   heal(runUntil: RunUntil): void {
@@ -386,7 +428,7 @@ export class ClusterTarget implements Target, ClusterRun {
 
   settle(runUntil: RunUntil, isDone: () => boolean): void {
     // Several checks may wait for this.
-    const end = (this.healedAt ?? this.now) + settling_ms_max
+    const end = (this.#faultsEndedAt ?? this.now) + settling_ms_max
     const settling = new Settling(this.cluster)
     while (!this.#hasSettled && this.now < end) {
       this.#hasSettled = settling.look()
@@ -467,6 +509,9 @@ export class ClusterTarget implements Target, ClusterRun {
   #endAllFaults(runUntil: RunUntil): void {
     const isIdle = !hasFaults(this.cluster.world)
     const line = this.#endFaults("all faults end", runUntil)
+    this.#faultsEndedAt = this.now
+    this.#hasSettled = false
+    this.#workload?.hurry()
     const lasting = unusableNodes(this.cluster.world)
     if (lasting.length > 0) this.#note(`but ${lasting.join(", and ")}`)
     else if (isIdle) this.#idle.add(line)
@@ -486,6 +531,7 @@ export class ClusterTarget implements Target, ClusterRun {
       throw new CheckMisuse("the minority of a partial partition must be one or more managers")
     this.#actions++
     this.#endFaults(describePartition(partition), runUntil)
+    this.workloadHistory?.noteFault(describePartition(partition))
     const managers = cluster.world.managers.map(({ name }) => name)
     for (const [a, b] of cutLinks(partition, managers, cluster.leader()))
       cluster.apply({ type: "cut", a, b, oneWay: true })
@@ -499,8 +545,31 @@ export class ClusterTarget implements Target, ClusterRun {
     if (this.stall === undefined) this.#meter.partialPartitions++
   }
 
-  /** Puts a name in place of "leader", so that the fault later ends on the same host. */
-  #aim(action: ClusterAction, member: MemberId | undefined): ClusterAction {
+  /** Notes what the next step has selected, and which services run on its hosts, for the schedule that a failure prints. */
+  #select(action: ClusterAction, aimed: ClusterAction): void {
+    const step = this.#selected.length
+    const written = this.#schedule.steps[step]
+    const selected: Record<string, unknown> = { ...selectedNames(this.cluster.world, action) }
+    this.#selected.push(selected)
+    this.#serviceHosts.remember()
+
+    // An event of Raft chooses the host itself, and the host of a container only narrows the choice.
+    const keepsHost =
+      (written?.on && written.on.event !== "acknowledges") || "container" in action || "service" in action
+    for (const [field, host] of hostFieldsOf(written)) {
+      const name = String(Reflect.get(aimed, field))
+      const reference = referenceIn(host)
+      if (isNumbered(reference)) selected[field] = name
+      else if (reference !== undefined) continue
+
+      const references = this.#options.setup && !keepsHost ? this.#serviceHosts.referencesTo(name) : []
+      if (references.length > 0) this.stepTargets.push({ step, field, references })
+    }
+  }
+
+  /** Puts names in place of "leader" and of the hosts of services, so that the fault later ends on the same host. */
+  #aim(given: ClusterAction, member: MemberId | undefined): ClusterAction {
+    const action = this.#serviceHosts.resolve(given)
     if (!("host" in action) || action.host === undefined) return action
     const resolve = (host: string): string => (host === "leader" ? (this.cluster.leader() ?? host) : host)
     const host = (member === undefined ? undefined : this.#monitor.hostOf(member)) ?? resolve(action.host)

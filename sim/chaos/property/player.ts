@@ -7,9 +7,10 @@ import type { RunUntil } from "./target.ts"
 export interface StepTiming {
   /**
    * The step waits for this event, and then hits the member to which it happened, in place of the one that it names.
-   * If the event does not come in time, the step runs as it is written.
+   * If the event does not come in time, the step runs as it is written. With "acknowledges", it waits until a write of
+   * the workload is acknowledged, and keeps its host.
    */
-  readonly on?: { readonly event: ProtocolEvent; readonly within_ms: Millis }
+  readonly on?: { readonly event: ProtocolEvent | "acknowledges"; readonly within_ms: Millis }
   /** The fault ends after this time, while later steps go on. Default: when all faults end. */
   readonly for_ms?: Millis
 }
@@ -57,6 +58,8 @@ export interface Stage<Action> {
   end(ending: Action): void
   /** The action that ends the fault of `action`. */
   ending(action: Action): Action | undefined
+  /** Sends writes of the workload. The result tells whether they have been acknowledged. */
+  sendWrites?(): () => boolean
   /** Begins to watch, just before the action is performed. */
   watchSettling?(action: Action): SettlingWatch
 }
@@ -77,6 +80,10 @@ export function playSteps<Action>(steps: ReadonlyArray<Step<Action>>, stage: Sta
 
   function waitFor({ event, within_ms }: NonNullable<StepTiming["on"]>): MemberId | undefined {
     if (event === "leads") return stage.leader() ?? waitFor({ event: "elected", within_ms })
+    if (event === "acknowledges") {
+      if (stage.sendWrites && pass(within_ms, stage.sendWrites())) stage.note("(a write is acknowledged)")
+      return undefined
+    }
     const before = stage.events.count(event)
     const member = pass(within_ms, () => stage.events.count(event) > before) ? stage.events.last(event) : undefined
     if (member !== undefined) stage.note(`(${stage.nameOf(member)} ${eventWords[event]})`)

@@ -1,5 +1,5 @@
 import type { Millis } from "../../../core/instant.ts"
-import { integer } from "../../actions/fields.ts"
+import { callback, checkFields, integer, optional } from "../../actions/fields.ts"
 import { checkOptionNames } from "../../cluster/arguments.ts"
 import type { Cluster } from "../../cluster/cluster.ts"
 import { SafetyViolation } from "../../raft/observation.ts"
@@ -7,8 +7,9 @@ import { EventLimitError } from "../../time/event-queue.ts"
 import { OrchestrationViolation } from "../cluster/observation.ts"
 import type { WorldOptions } from "../raft/world.ts"
 import type { Failure } from "../suite.ts"
+import { workloadFailure } from "../workload/last-reads.ts"
 import { afterRunCheck } from "./after-run.ts"
-import { type Check, CheckMisuse, checkList } from "./check.ts"
+import { type Check, CheckMisuse, checkList, requireJudge } from "./check.ts"
 import { checkSchedule } from "./check-schedule.ts"
 import { ClusterTarget, type ClusterTargetOptions, clusterOptionNames } from "./cluster-target.ts"
 import type { Placement } from "./host-tour.ts"
@@ -49,16 +50,22 @@ export interface RunResult<S extends WrittenSchedule> {
 const defaultMaxEvents = 100_000
 
 /** The options that a property passes on to each of its runs. */
-export const runOptionNames = ["setup", "afterRun", "maxEvents", ...clusterOptionNames] as const
+export const runOptionNames = ["setup", "workload", "afterRun", "maxEvents", ...clusterOptionNames] as const
 
-/** All checks of a run. Throws if there is none. */
+/** All checks of a run. Throws if there is none, or they do not fit the workload. */
 export function withAfterRun<Run extends ChaosRun>(
   method: string,
   checks: ReadonlyArray<Check<Run>>,
-  { afterRun }: Pick<RunOptions, "afterRun">,
+  { afterRun, workload, setup }: Pick<RunOptions, "afterRun" | "workload" | "setup">,
 ): ReadonlyArray<Check<Run>> {
   const all = afterRun === undefined || !Array.isArray(checks) ? checks : [...checks, afterRunCheck(afterRun)]
   checkList(method, all)
+  if (workload === undefined) return all
+
+  const fields = { add: callback, list: callback, outcomeOf: optional(callback), valuesOf: optional(callback) }
+  checkFields(workload, fields, "the workload", {})
+  requireJudge(all)
+  if (setup === undefined) throw new TypeError("a workload needs a setup that deploys its stack")
   return all
 }
 
@@ -139,6 +146,7 @@ export function runChecks<Run extends ChaosRun>(
   let failure: Failure | undefined
   try {
     target.prepare(runUntil)
+    judge.conclude(workloadFailure, target.startWorkload?.(runUntil))
     for (const { watcher } of watchers) watcher.begin?.(runUntil)
     judge.hooks = [...earlyHooks, ...hooks("event")]
     judge.watchAllEvents()
@@ -149,6 +157,7 @@ export function runChecks<Run extends ChaosRun>(
     judge.hooks = earlyHooks
     target.endCoverage?.()
     if (hasOwnConditions) failOver()
+    judge.conclude(workloadFailure, target.finishWorkload?.(runUntil))
     conclude("last")
   } catch (thrown) {
     const { error, at_ms } = judge.first ?? { error: thrown, at_ms: target.now }

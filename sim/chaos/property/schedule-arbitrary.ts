@@ -41,6 +41,8 @@ export interface DrawContext {
   readonly listed: Set<string>
   /** For a property with a setup: the hosts that its runs have yet to lose. */
   readonly tour?: HostTour | undefined
+  /** Whether the property has a workload, whose acknowledgements faults can wait for. */
+  readonly hasWorkload?: boolean
 }
 
 /**

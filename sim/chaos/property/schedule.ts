@@ -20,7 +20,7 @@ export type ClusterAction =
   /** What `drydock chaos --cluster` draws: it picks an action when the step runs. */
   | { readonly do: "operation"; readonly operation: Operation }
 
-/** An action, and the virtual time until the next one. */
+/** An action, and the virtual time until the next one. Its host may also be that of a service, as in "host of shop_db". */
 export type ClusterStep = ClusterAction & StepTiming & EarlyEnd & { readonly wait_ms: Millis }
 
 /** One run on a whole cluster, as plain JSON. It determines everything that happens. */

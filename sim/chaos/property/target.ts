@@ -4,6 +4,7 @@ import type { Election } from "../../cluster/journal.ts"
 import type { RaftView } from "../../cluster/observations.ts"
 import type { EventQueue } from "../../time/event-queue.ts"
 import type { HistoryVerdict } from "../raft/check-history.ts"
+import type { WorkloadHistory } from "../workload/history.ts"
 
 /** What a check can read of a run. */
 export interface ChaosRun {
@@ -11,7 +12,7 @@ export interface ChaosRun {
   readonly now: Millis
   /** Whether the schedule is over and its faults have ended. */
   readonly isHealed: boolean
-  /** Writes whose client was told that they succeeded. */
+  /** Writes whose client was told that they succeeded. With a `workload`, these are its writes. */
   readonly acknowledgedWrites: number
   /** Terms, roles and elections, and whether a write can commit now. */
   raft(): RaftView
@@ -38,6 +39,12 @@ export interface Target extends ChaosRun {
   readonly healedAt: Millis | undefined
   /** Set if a connected majority made no progress during a partial partition. */
   readonly stall?: string | undefined
+  /** What the clients of the user's workload have seen, if there is one. */
+  readonly workloadHistory?: WorkloadHistory | undefined
+  /** Starts the workload before the first step. Returns why its first calls failed. */
+  startWorkload?(runUntil: RunUntil): string | undefined
+  /** Heals, and ends the workload with its last reads. Returns why there is nothing to judge. */
+  finishWorkload?(runUntil: RunUntil): string | undefined
   /** Heals, and waits until all members have caught up. Returns why they did not. */
   catchUp?(runUntil: RunUntil): string | undefined
   /**

@@ -20,36 +20,41 @@ export type Result = Value | boolean
  * One action as its client saw it. `call` and `end` order all calls and ends of a run. Without an end the outcome is
  * unknown: it may take effect at any time after the call, or never.
  */
-export interface Operation {
+export interface Operation<A = Action, R = Result> {
   readonly client: ClientId
   readonly key: Key
-  readonly action: Action
+  readonly action: A
   readonly call: number
   readonly end: number | undefined
-  readonly result: Result | undefined
+  readonly result: R | undefined
 }
 
-interface Open extends Operation {
+interface Open<A, R> extends Operation<A, R> {
   end: number | undefined
-  result: Result | undefined
+  result: R | undefined
 }
 
 /** All operations of one run, in the order of their calls. */
-export class ClientHistory {
-  readonly #operations: Open[] = []
+export class ClientHistory<A = Action, R = Result> {
+  readonly #operations: Array<Open<A, R>> = []
   #order = 0
 
-  get operations(): ReadonlyArray<Operation> {
+  get operations(): ReadonlyArray<Operation<A, R>> {
     return this.#operations
   }
 
+  /** The number of the last call or end. */
+  get position(): number {
+    return this.#order
+  }
+
   /** Records the call of an operation, and returns its index. */
-  call(client: ClientId, key: Key, action: Action): number {
+  call(client: ClientId, key: Key, action: A): number {
     const call = ++this.#order
     return this.#operations.push({ client, key, action, call, end: undefined, result: undefined }) - 1
   }
 
-  end(place: number, result: Result): void {
+  end(place: number, result: R): void {
     const operation = this.#operations[place]
     if (operation === undefined || operation.end !== undefined) throw new RangeError(`operation ${place} is not open`)
     operation.end = ++this.#order

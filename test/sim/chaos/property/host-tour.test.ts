@@ -18,6 +18,9 @@ import type { Cluster } from "../../../../sim/index.ts"
 const hosts = ["manager1", "manager2", "manager3", "worker1", "worker2", "worker3"]
 
 /** The schedules of the manual's property. */
+const oneFault = clusterSchedules(fc, { workers: 3, faults: ["crash"], maxFaults: 1 })
+
+/** The same limit, as a filter. */
 const oneCrash = clusterSchedules(fc, { workers: 3, faults: ["crash"], maxSteps: 6 }).filter(
   ({ steps }) => steps.filter((step) => step.do === "crash" || step.do === "stop").length <= 1,
 )
@@ -50,7 +53,25 @@ const pinnedTo = (host: string): PropertyOptions => ({
 })
 
 it("the first six runs of the manual's property lose the six hosts, whatever the seed", () => {
-  fc.assert(fc.property(fc.integer(), (seed) => void expect(lostFirst(drawn(oneCrash, seed, 6)).sort()).toEqual(hosts)))
+  fc.assert(
+    fc.property(fc.integer(), fc.constantFrom(oneFault, oneCrash), (seed, schedules) => {
+      expect(lostFirst(drawn(schedules, seed, 6)).sort()).toEqual(hosts)
+    }),
+  )
+})
+
+it("no run has more than maxFaults faults, and some have that many", () => {
+  const countFaults = ({ steps }: ClusterSchedule) =>
+    steps.filter((step) => !/^(read|write|heal)$/.test(step.do)).length
+  fc.assert(
+    fc.property(fc.integer(), fc.integer({ min: 1, max: 3 }), (seed, maxFaults) => {
+      const runs = drawn(clusterSchedules(fc, { workers: 3, maxFaults }), seed, 20)
+
+      expect(Math.max(...runs.map(countFaults))).toBe(maxFaults)
+    }),
+    { numRuns: 20 },
+  )
+  expect(() => clusterSchedules(fc, { maxFaults: 0 })).toThrow("maxFaults must be a whole number from 1")
 })
 
 it.each([
@@ -86,7 +107,7 @@ it("a filter may spare a host, which the summary then names", () => {
 
   const { summary } = assertProperty(fc, sparing, [always("anything", () => true)], { ...pinnedTo("worker2"), seed: 1 })
 
-  expect(summary).toMatch(/elections?.*\. No fault has hit worker2\. /)
+  expect(summary).toMatch(/faults\. No fault has hit worker2\. /)
 })
 
 it("no run loses a host unless the faults allow it, or for longer than maxWait", () => {
