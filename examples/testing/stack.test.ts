@@ -1,30 +1,23 @@
-import { always, assertProperty, type ClusterRun, clusterSchedules, eventually } from "drydock/chaos"
+import * as chaos from "drydock/chaos"
 import { Cluster } from "drydock/sim"
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
 
-function deploy(cluster: Cluster, env: Record<string, string> = {}): void {
-  cluster.deploy({ path: "stack.yml" }, "shop", { env })
+function setup(cluster: Cluster): void {
+  cluster.deploy({ path: "stack.yml" }, "shop")
   cluster.converge()
 }
 
-/** At most one host crashes. */
-const oneCrash = clusterSchedules(fc, { workers: 3, faults: ["crash"], maxSteps: 6 }).filter(
-  ({ steps }) => steps.filter((step) => step.do === "crash" || step.do === "stop").length <= 1,
-)
-
-const checks = () => [
-  always<ClusterRun>("a replica runs", ({ cluster }) => cluster.running("shop_web").length >= 1),
-  eventually<ClusterRun>("both replicas run", ({ cluster }) => cluster.converged()),
-]
+const oneCrash = chaos.clusterSchedules(fc, { workers: 3, faults: ["crash"], maxFaults: 1 })
+const serves = chaos.outageAtMost("http://localhost:8080/", "5s")
 
 it("serves whichever host crashes", async () => {
-  await assertProperty(fc, oneCrash, checks(), { setup: deploy, numRuns: 10 })
-})
+  await chaos.assertProperty(fc, oneCrash, [serves], { setup, numRuns: 10 })
+}, 60_000)
 
 it("replaces the task of a worker that crashes", () => {
   const cluster = new Cluster({ seed: 1, managers: 3, workers: 3 })
-  deploy(cluster)
+  setup(cluster)
 
   cluster.crash(cluster.hostOf(cluster.running("shop_web")[0]))
   cluster.converge({ within: "30s" })
@@ -34,7 +27,7 @@ it("replaces the task of a worker that crashes", () => {
 
 it("replaces a task that hangs", () => {
   const cluster = new Cluster({ seed: 1, managers: 1, workers: 2 })
-  deploy(cluster)
+  setup(cluster)
   const [task] = cluster.running("shop_web")
 
   cluster.hangTask(task)
@@ -44,11 +37,31 @@ it("replaces a task that hangs", () => {
 })
 
 it("finds a planted bug: the stack is pinned to one worker", async () => {
-  const setup = (cluster: Cluster) => {
+  const pinned = (cluster: Cluster) => {
     cluster.deploy({ path: "stack.yml" }, "shop", { env: { WEB_NODES: "node.hostname == worker1" } })
     cluster.scale("shop_web", 1)
     cluster.converge()
   }
-  const failure = async () => assertProperty(fc, oneCrash, checks(), { setup, seed: 1 })
-  await expect(failure).rejects.toThrow(/^a replica runs: .*shrunk to 1 step.* worker1 (crashed|stopped)/s)
-})
+  const failure = async () => chaos.assertProperty(fc, oneCrash, [serves], { setup: pinned, seed: 1 })
+  await expect(failure).rejects.toThrow(/^longest outage: .*shrunk to 1 step.* worker1 (crashed|stopped)/s)
+}, 60_000)
+
+const workload: chaos.StackWorkload = {
+  add: (value) => ({ url: `http://localhost:8080/orders/${value}`, method: "PUT" }),
+  list: () => ({ url: "http://localhost:8080/orders" }),
+}
+
+const deployOrders = (env: Record<string, string>) => (cluster: Cluster) => {
+  cluster.deploy({ path: "orders.yml" }, "shop", { env })
+  cluster.converge()
+}
+
+it("loses no order whichever host crashes", async () => {
+  await chaos.assertProperty(fc, oneCrash, [chaos.noLostWrites()], { setup: deployOrders({}), workload, numRuns: 10 })
+}, 120_000)
+
+it("finds a planted bug: Redis has no append-only file", async () => {
+  const options = { setup: deployOrders({ APPENDONLY: "no" }), workload, seed: 1 }
+  const failure = async () => chaos.assertProperty(fc, oneCrash, [chaos.noLostWrites()], options)
+  await expect(failure).rejects.toThrow(/^no lost writes: .*"host":"host of shop_redis"/s)
+}, 120_000)

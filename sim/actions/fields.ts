@@ -51,7 +51,6 @@ export const isRecord = (value: unknown): value is Readonly<Record<string, unkno
 
 export const text: Field = field("a string", (value) => typeof value === "string")
 export const flag: Field = field("true or false", (value) => typeof value === "boolean")
-export const callback: Field = field("a function", (value) => typeof value === "function")
 export const object: Field = field("an object", isRecord)
 export const millis: Field = number("milliseconds", 0)
 export const signedMillis: Field = number("milliseconds", -Number.MAX_VALUE)

@@ -30,7 +30,10 @@ it("the manual's TypeScript compiles with the settings of tsc --init", async () 
     // The later tests of this page use the imports of its first.
     "testing.ts": blocks("testing").join("\n"),
     "election.ts": blocks("chaos")[0],
-    "stack.ts": blocks("chaos")[1],
+    "stack.ts": blocks("chaos").slice(1).join("\n"),
+    "workload.ts": blocks("elections")[0],
+    "raft.ts": `export interface Raft { isLeader: boolean; term: number; propose(value: number): Promise<void>; read(): Promise<number[]> }
+      export declare function startRaft(node: object): Raft`,
     "lease.ts": lease,
     "lock.ts": blocks("state-machines")[0],
     "lock.test.ts": blocks("state-machines")[1],

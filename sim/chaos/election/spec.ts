@@ -1,6 +1,5 @@
 import type { Millis } from "../../../core/instant.ts"
 import {
-  callback,
   checkFields,
   type Fields,
   field,
@@ -16,7 +15,7 @@ import {
 } from "../../actions/fields.ts"
 import { type Unrepeatable, unrepeatables } from "../../async/errors.ts"
 import { lockStoreNames } from "../../docker/lock-store.ts"
-import { type Check, requireJudge } from "../property/check.ts"
+import { type Check, callback, requireJudge } from "../property/check.ts"
 import type { ListedValues } from "../workload/history.ts"
 import { drift, type ElectionFault, faultNames, nodes_max, type Setup } from "./steps.ts"
 

@@ -224,7 +224,9 @@ export function searchSchedules<S extends Steps>(
       const first = explain(search.failed.failure, search.failed, heading)
       throw new ChaosError(`a schedule failed once and passed when it was run again: ${cause}.\n\n${first}`, schedule)
     }
-    const kept = toKeep(schedule, { ...again, failure: again.failure }, play)
+    const failed = { ...again, failure: again.failure }
+    const isShrinking = !details.interrupted && !details.runConfiguration.endOnFailure
+    const kept = isShrinking ? toKeep(schedule, failed, play) : { schedule, outcome: failed }
     const repeat = `the schedule, for a regression test:\n  ${JSON.stringify(shorten?.(kept.schedule) ?? kept.schedule)}`
     throw new ChaosError(`${explain(kept.outcome.failure, kept.outcome, heading)}\n\n${repeat}`, kept.schedule)
   }

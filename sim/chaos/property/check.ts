@@ -1,6 +1,7 @@
 import { escapeSequence } from "../../../core/escape-sequence.ts"
 import type { Millis } from "../../../core/instant.ts"
 import { shownText } from "../../../core/shown-text.ts"
+import { type Field, field } from "../../actions/fields.ts"
 import { checkOptionNames, type Duration, shown, toMillis } from "../../cluster/arguments.ts"
 import { type Checker, SafetyViolation } from "../../raft/observation.ts"
 import { EventLimitError } from "../../time/event-queue.ts"
@@ -106,6 +107,9 @@ export class AwaitedCondition<Run> {
 const endsRun = (error: unknown): boolean =>
   [CheckMisuse, SafetyViolation, OrchestrationViolation, EventLimitError].some((kind) => error instanceof kind) ||
   (error instanceof Error && error.name === "InvariantViolation")
+
+/** A field of the options that takes a function of the user's. */
+export const callback: Field = field("a function", (value) => typeof value === "function")
 
 export function checkArguments(name: string, condition: unknown): void {
   if (typeof name !== "string" || typeof condition !== "function") {

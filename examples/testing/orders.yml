@@ -1,0 +1,15 @@
+services:
+  api:
+    image: node:22
+    working_dir: /app
+    command: sh -c "npm install ioredis && exec node orders.cjs"
+    configs: [{ source: program, target: /app/orders.cjs }]
+    ports: ["8080:80"]
+  redis:
+    image: redis:8
+    command: redis-server --appendonly ${APPENDONLY:-yes}
+    volumes: ["data:/data"]
+configs:
+  program: { file: orders.cjs }
+volumes:
+  data:
