@@ -15,18 +15,20 @@ export interface StoreReply {
 /** The most kinds that a search tries. A random word in a request makes each of them a kind of its own. */
 const kinds_max = 24
 const text_max = 200
+const raw_max = 1_000
 
 /** The words of a message, without its escaped control characters and its numbers. */
-function wordsOf(text: string): string {
-  const plain = withoutHeaders(text)
-    .replace(/\\(u[\da-f]{4}|[bfnrt])|[\\"\s\p{Cc}]/gu, " ")
-    .replace(/ +/g, " ")
-  return shortened(shapeOf(plain.trim()), text_max)
-}
+const wordsOf = (text: string): ReadonlyArray<string> =>
+  shapeOf(withoutHeaders(text).replace(/\\(u[\da-f]{4}|[bfnrt])|[\\",]/g, " ")).match(/[^\s\p{Cc}]+/gu) ?? []
+
+/** The shape of raw data. Each word counts once, so that a list that grows keeps its shape. */
+const outlineOf = ({ json }: Envelope): string => [...new Set(wordsOf(String(json).slice(0, raw_max)))].join(" ")
 
 /** The kind of a reply, such as "SETNX leader # -> :0". Each `#` stands for a word with a digit. */
-export const kindOf = ({ request, reply }: StoreReply): string =>
-  `${wordsOf(request.exchange?.describe() ?? String(request.json))} -> ${wordsOf(String(reply.json))}`
+export function kindOf({ request, reply }: StoreReply): string {
+  const asked = request.exchange ? wordsOf(request.exchange.describe()).join(" ") : outlineOf(request)
+  return `${shortened(asked, text_max)} -> ${shortened(outlineOf(reply), text_max)}`
+}
 
 interface Sighting {
   readonly kind: string
@@ -42,7 +44,7 @@ export class StoreReplies {
   readonly #byKind = new Map<string, Sighting>()
 
   note(schedule: ElectionSchedule, seen: StoreReply): void {
-    const shape = `${wordsOf(String(seen.request.json).slice(-text_max))} ${wordsOf(String(seen.reply.json).slice(0, 2 * text_max))}`
+    const shape = `${outlineOf(seen.request)} -> ${outlineOf(seen.reply)}`
     let sighting = this.#byShape.get(shape)
     if (sighting === undefined) {
       const kind = kindOf(seen)

@@ -40,6 +40,12 @@ export function* readLast(
   const end = clients.now + limit_ms
   const acknowledgedBefore = history.acknowledged.size
 
+  // An empty history proves nothing, and neither does a read that began before the first acknowledgement.
+  const hasEvidence = (): boolean => {
+    const [oldest] = history.acknowledged.values()
+    return oldest !== undefined && history.lastReads.every(({ call }) => call > oldest.end)
+  }
+
   for (let pause_ms = firstPause_ms; ; pause_ms *= 2) {
     const isLastRound = clients.now >= end
     const first = history.calls.length
@@ -48,17 +54,14 @@ export function* readLast(
 
     const { lastReads, acknowledged } = history
     const isComplete = lastReads.length > 0 && lastReads.every((read) => history.missingFrom(read).length === 0)
-    // An empty history proves nothing, and neither does a read that began before the first acknowledgement.
-    const [oldest] = acknowledged.values()
-    const hasEvidence = oldest !== undefined && lastReads.every(({ call }) => call > oldest.end)
-    if ((isComplete && hasEvidence) || isLastRound) break
+    if ((isComplete && hasEvidence()) || isLastRound) break
 
     // A new Raft leader commits the entries of earlier terms only together with one of its own.
     if (acknowledged.size === acknowledgedBefore) clients.add()
     yield { span_ms: Math.max(0, Math.min(pause_ms, end - clients.now)), isDone: () => false }
   }
 
-  if (history.acknowledged.size === 0)
+  if (!hasEvidence())
     return `no add was acknowledged, so the run has tested nothing. ${describeError(history.lastErrors.add)}`
   if (history.lastReads.length === 0)
     return `no list succeeded within ${limit_ms} ms after the recovery, so a lost write would go unnoticed. ${describeError(history.lastErrors.list)}`
