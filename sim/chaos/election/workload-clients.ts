@@ -9,7 +9,7 @@ import { describeStep, type ElectionStep, stepTable } from "./steps.ts"
 import type { ElectionWorld } from "./world.ts"
 
 /** The mean pause between two adds while no fault is active, in timeouts. Each call costs about as much as a heartbeat. */
-const calmPause_timeouts = 3
+const calmPause_timeouts = 5
 
 /**
  * The clients of an election's workload. They reach every node, also one that is cut off from the others, and their
@@ -40,7 +40,7 @@ export class ElectionClients implements Clients {
     this.#timeout_ms = timeout_ms
     this.#onAcknowledged = onAcknowledged
     this.#random = new Random(`workload ${seed}`)
-    this.#pause_timeouts = choose(this.#random, [0.4, 1, 1, 2])
+    this.#pause_timeouts = choose(this.#random, [0.5, 1.5, 1.5, 3])
     this.#eagerness = choose(this.#random, [0.2, 0.6, 1])
     this.#planNext()
   }
@@ -117,7 +117,7 @@ export class ElectionClients implements Clients {
       this.#onAcknowledged(id)
       // A deposed leader does not have this value.
       const rivals = this.#leaders.filter((leader) => leader !== process)
-      for (const reader of [...rivals, ...(this.#random.chance(0.5) ? this.#anyNode : [])]) this.#list(reader)
+      for (const reader of [...rivals, ...(this.#random.chance(0.3) ? this.#anyNode : [])]) this.#list(reader)
     }
     this.#call(
       process,

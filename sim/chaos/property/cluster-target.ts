@@ -349,9 +349,9 @@ export class ClusterTarget implements Target, ClusterRun {
         else {
           this.#idle.addIfRefused(line, this.#effect)
           if (this.#effect) this.workloadHistory?.noteFault(words)
+          if (action.do !== "read" && action.do !== "write") this.#workload?.hurry()
         }
       }
-      this.#workload?.hurry()
       this.afterEvent()
       return this.#actions > before
     }
@@ -511,7 +511,7 @@ export class ClusterTarget implements Target, ClusterRun {
     const line = this.#endFaults("all faults end", runUntil)
     this.#faultsEndedAt = this.now
     this.#hasSettled = false
-    this.#workload?.hurry()
+    if (!isIdle) this.#workload?.hurry()
     const lasting = unusableNodes(this.cluster.world)
     if (lasting.length > 0) this.#note(`but ${lasting.join(", and ")}`)
     else if (isIdle) this.#idle.add(line)

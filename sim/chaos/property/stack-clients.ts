@@ -38,8 +38,8 @@ export interface StackWorkload {
 }
 
 /** The pause between two adds. It is short after a change, and grows while nothing happens, which keeps long runs cheap. */
-const pause_ms_min: Millis = 100
-const pause_ms_max: Millis = 6_000
+const pause_ms_min: Millis = 1_200
+const pause_ms_max: Millis = 20_000
 
 /** The first pause between two attempts, before the steps and after them. */
 const retry_ms: Millis = 1_000
@@ -131,16 +131,17 @@ export class StackClients implements Clients {
   /** Makes calls frequent again, because a fault has begun or ended. */
   hurry(): void {
     this.#pause_ms = pause_ms_min
-    this.#addAt = this.now
+    // Steps often come in quick succession, and share one call then.
+    this.#addAt = Math.min(this.#addAt, this.now + this.#random.int(pause_ms_min / 3))
   }
 
   afterEvent(): void {
     if (this.#isRunning && this.now >= this.#addAt) {
       this.#addAt = this.now + this.#random.range(this.#pause_ms / 2, this.#pause_ms)
-      this.#pause_ms = Math.min(pause_ms_max, 2 * this.#pause_ms)
+      this.#pause_ms = Math.min(pause_ms_max, 4 * this.#pause_ms)
       // Two adds at once find an update that overwrites another. A read right after an add finds a replica that lags.
-      if (this.#random.chance(0.2)) this.add()
-      this.add(this.#random.chance(0.6) ? () => this.#followUps.push(() => this.#list()) : undefined)
+      if (this.#random.chance(0.15)) this.add()
+      this.add(this.#random.chance(0.5) ? () => this.#followUps.push(() => this.#list()) : undefined)
     }
     while (this.#followUps.length > 0) this.#followUps.shift()?.()
   }
