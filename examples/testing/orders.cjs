@@ -1,18 +1,26 @@
 // PUT /orders/ID adds an order to a set in Redis, and GET /orders lists them.
 const http = require("node:http")
-const Redis = require("ioredis")
+const net = require("node:net")
 
-const redis = new Redis({ host: "redis" }).on("error", () => {})
-
-async function answer({ method, url }) {
-  return method === "PUT" ? redis.sadd("orders", url.split("/").at(-1)) : redis.smembers("orders")
+/** Sends one command to Redis, and resolves with the numbers in its reply. */
+function askRedis(command) {
+  return new Promise((resolve, reject) => {
+    let reply = ""
+    const socket = net.connect(6379, "redis").on("error", reject)
+    socket.on("data", (data) => {
+      reply += data
+    })
+    // QUIT is answered last, so a reply without its OK is incomplete.
+    socket.on("end", () => (/^[:*].*\+OK\r\n$/s.test(reply) ? resolve(reply.match(/^\d+/gm) ?? []) : reject()))
+    socket.write(`${command}\r\nQUIT\r\n`)
+  })
 }
 
-http
-  .createServer((request, response) =>
-    answer(request).then(
-      (result) => response.end(JSON.stringify(result)),
-      () => response.writeHead(503).end(),
-    ),
+const server = http.createServer(({ method, url }, response) => {
+  const id = Number(url.split("/").at(-1))
+  askRedis(method === "PUT" ? `SADD orders ${id}` : "SMEMBERS orders").then(
+    (orders) => response.end(JSON.stringify(orders)),
+    () => response.writeHead(503).end(),
   )
-  .listen(80)
+})
+server.listen(80)

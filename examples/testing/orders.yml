@@ -1,9 +1,8 @@
 services:
   api:
     image: node:22
-    working_dir: /app
-    command: sh -c "npm install ioredis && exec node orders.cjs"
-    configs: [{ source: program, target: /app/orders.cjs }]
+    command: node /orders.cjs
+    configs: [{ source: program, target: /orders.cjs }]
     ports: ["8080:80"]
   redis:
     image: redis:8

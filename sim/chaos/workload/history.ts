@@ -3,10 +3,10 @@ import type { Millis } from "../../../core/instant.ts"
 import { shown } from "../../cluster/arguments.ts"
 import { ClientHistory, type Operation } from "../raft/history.ts"
 
-export const writeOutcomes = ["acknowledged", "refused", "unknown"] as const
-
 /** What a client has learnt of its write. A refused write must not take effect, and an unknown one may. */
-export type WriteOutcome = (typeof writeOutcomes)[number]
+export type WriteOutcome = "acknowledged" | "refused" | "unknown"
+
+export const writeOutcomes: ReadonlyArray<WriteOutcome> = ["acknowledged", "refused", "unknown"]
 
 /** The values that a list returns. A number and its text, such as 7 and "7", are the same value. */
 export type ListedValues = ReadonlyArray<number | string> | ReadonlySet<number | string>
