@@ -107,7 +107,7 @@ it("a printed crash aims at the service that fails, among those on its host, and
 })
 
 it("a printed crash keeps its host if the failure depends on that host", () => {
-  const isUp = always<ClusterRun>("worker1 is up", ({ cluster }) => cluster.host("worker1").running)
+  const isUp = always<ClusterRun>("worker1 is up", ({ cluster }) => cluster.world.host("worker1")?.running === true)
 
   expect(keptCrash(isUp, { a: nginx, b: nginx }).steps).toMatchObject([{ host: "worker1" }])
 })

@@ -77,7 +77,7 @@ it("a cache that is refreshed every few seconds has stale reads, but loses no wr
   })
 
   expect(failureOf({ setup }, [crash], [chaos.noLostWrites()])).toBeUndefined()
-  expect(failureOf({ setup })?.kind).toBe("no stale reads")
+  expect(() => chaos.assertProperty(fc, oneCrash, both, { setup, workload, seed: 1 })).toThrow(/^no stale reads: /)
 })
 
 it("the last reads reach every replica", () => {
