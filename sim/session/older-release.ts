@@ -6,7 +6,7 @@ import type { ControlRequest } from "../../nodes/manager/controlapi/request.ts"
 import type { Input } from "../world/input.ts"
 import { digestOf } from "./digest.ts"
 import { LiveSession, SessionLog } from "./live-session.ts"
-import { describeAction, isAction } from "./repetition/actions.ts"
+import { commandFor, describeAction, isAction } from "./repetition/actions.ts"
 import { Counterparts, UnknownObject } from "./repetition/counterparts.ts"
 import { type OriginalRun, refusalIn } from "./repetition/original-run.ts"
 import type { Act, Run } from "./run.ts"
@@ -47,7 +47,7 @@ export class Repetition extends LiveSession {
   readonly counterparts: Counterparts
   /** Whether every object that a change has named was identified. */
   hasFoundAll = true
-  /** The actions that were sent, in words. */
+  /** The actions that were sent, each as a command or else as a comment. */
   readonly actions: Array<Act> = []
   /** The networks that were inspected since the last change. This is how a client turns `--network NAME` into an ID. */
   #inspected: string[] = []
@@ -134,7 +134,8 @@ export class Repetition extends LiveSession {
 
     const isAwaited = isAction(given) && outcome !== undefined && outcome.refusal === undefined
     if (isAwaited || isHollow) this.#undone.set(given, action)
-    if (isAction(input)) this.actions.push({ at: this.now, line: action })
+    const command = outcome?.refusal === undefined ? commandFor(input, this.world) : undefined
+    if (isAction(input)) this.actions.push({ at: this.now, line: command ?? `# ${action}` })
     if (isAwaited) this.#unanswered.set(given, outcome.event)
     const answer = (result: Answer<unknown>): void => {
       this.counterparts.noteImage(outcome?.image, result)

@@ -11,7 +11,7 @@ import { until } from "../support/eventually.ts"
 import { misses } from "./lessons/misses.ts"
 import { buildWorkbench, type Visit } from "./workbench.ts"
 
-const { visit, remove } = await buildWorkbench()
+const { visit, reopen, remove } = await buildWorkbench()
 afterAll(remove)
 
 const example = { "docker-stack.yml": readFileSync("examples/voting-app.yml", "utf8") }
@@ -333,7 +333,7 @@ secrets: { key: { file: key.txt } }`
     const { warnings, all, listed } = await linkOf(page)
     expect(warnings).toEqual([])
     expect(all).not.toMatch(new RegExp(`tiger|zebra|${id.slice(7, 19)}|${version}`))
-    expect(listed).toMatch(/# service update shop_web.*Env: A=hidden-\d+.*Image: nginx/s)
+    expect(listed).toMatch(/docker service scale shop_web=3.*Env: A=hidden-\d+.*Image: nginx/s)
 
     page.workbench.write({ "key.txt": "zebra-next" })
     const whole = await linkOf(page, true)
@@ -362,6 +362,26 @@ secrets: { a: { file: a.txt }, b: { environment: B } }`
     expect(all).not.toContain("zebra")
     expect(Object.keys(run.files ?? {})).toEqual(["compose.yaml"])
   })
+
+  it("with values has no secret or login that the terminal has forgotten", async () => {
+    const project = `services: { web: { image: nginx, secrets: [{ source: a, target: /a }, { source: b, target: /b }] } }
+secrets: { a: { file: a.txt }, b: { environment: B } }`
+    const page = await visit({ managers: 0, workers: 1 }, { "compose.yaml": project, "a.txt": "zebra-a" })
+    await page.enter("B=zebra-b docker compose up -d; rm a.txt")
+    await page.enter("echo zebra-c > login.txt; docker login -u me --password-stdin < login.txt; docker logout")
+    const { all } = await linkOf(page, true)
+    expect(all.match(/zebra-./g)).toBeNull()
+  })
+
+  it("has no part of a password that was taken for a variable or an image", async () => {
+    const stack =
+      "services: { web: { image: nginx, environment: { A: my$tiger }, labels: { a: me:$apr1$zebra$lion } } }"
+    const page = await visit({ managers: 1, workers: 0 }, { "stack.yml": stack })
+    await page.enter("docker stack deploy -d -c stack.yml shop")
+    await page.enter("docker service create -d --name own me:panda@registry.example/app")
+    const { all, warnings } = await linkOf(page)
+    expect([all.match(/tiger|zebra|lion|panda/g), warnings]).toEqual([null, []])
+  })
 })
 
 describe("a copied session", () => {
@@ -372,6 +392,27 @@ describe("a copied session", () => {
     const { copy } = await page.workbench.copy("passingRehearsal")
     expect(copy).toMatch(/- crash: node of db\.1\n.*- expect: \{ db: 0\/1[^#]*$/s)
     expect(await (await visit({}, { "copy.yml": copy })).enter("drydock rehearse copy.yml")).toContain("✓ the run")
+  })
+
+  it("as a rehearsal has the faults of a link's sender, and loses no service that is removed", async () => {
+    const page = await visit({ managers: 1, workers: 2 })
+    for (const line of [
+      "docker service create --name old --constraint node.hostname==worker1 nginx",
+      "docker service create --name web -e A=tiger nginx",
+      "docker service scale web=3",
+      "docker node update --availability drain worker2",
+      "drydock machine crash worker1",
+      "docker service rm old",
+    ])
+      await page.enter(line)
+    await page.workbench.step(60_000)
+    const steps = /- scale: \{ web: 3 \}.*- drain: worker2.*- crash: worker1.*- expect: \{ web: 3\/3 \}/s
+    expect.soft((await page.workbench.copy("passingRehearsal")).copy).toMatch(steps)
+
+    const run = await readLink((await page.workbench.link()).text)
+    if (typeof run === "string") throw new Error(run)
+    const recipient = await reopen({ run, files: {}, profile: "" })
+    expect((await recipient.workbench.copy("passingRehearsal")).copy).toMatch(steps)
   })
 
   it("as a rehearsal that asserts nothing says so, and does not pass", async () => {

@@ -3,7 +3,7 @@ import { packedRun } from "../../sim/session/run-link.ts"
 import { sharedRun } from "../../sim/session/sharing/share.ts"
 import { ownFiles } from "../platform/files.ts"
 import { stringsIn } from "./contents.ts"
-import { ownSecrets } from "./own-secrets.ts"
+import { ownSecrets, secretTargetsIn } from "./own-secrets.ts"
 import { shippedTexts } from "./shipped.ts"
 
 /** A link, and what its sender is shown of it. */
@@ -25,7 +25,8 @@ export async function draftOf(
   // Docker's own folder has the logins.
   const files = Object.fromEntries(Object.entries(all).filter(([path]) => !/(^|\/)\.docker\//.test(path)))
   const secrets = ownSecrets(all, run.acts ?? [], environment)
-  const shared = sharedRun({ ...run, files }, { shipped: shippedTexts(), includesValues, secrets })
+  const sharing = { shipped: shippedTexts(), includesValues, secrets, secretTargets: secretTargetsIn(all) }
+  const shared = sharedRun({ ...run, files }, sharing)
   const lists = {
     Commands: shared.acts?.map(({ line }) => line) ?? [],
     Values: stringsIn(shared),

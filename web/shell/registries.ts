@@ -5,6 +5,7 @@ import { renderList } from "../../cli/format/listing.ts"
 import * as api from "../../client/api/index.ts"
 import { CliError } from "../../client/errors.ts"
 import { configFile, keepLogins, logins, registryKey } from "../platform/registry-auth.ts"
+import { usedLogins } from "./used-logins.ts"
 
 // Commands about registries that Drydock leaves to Docker's CLI, which a page does not have.
 
@@ -44,6 +45,7 @@ export const login = command({
       ? String(await cli.stdin()).replace(/\r?\n$/, "")
       : flags.password || (await ask(cli, "Password: ", true))
     const login = { username, password, serveraddress: registryKey(server) }
+    usedLogins.push(login)
     const { Status } = await api.logIn(cli.engine, { body: login })
     keepLogins({ ...logins(), [login.serveraddress]: login })
     cli.err(`WARNING! Your password is kept unencrypted in ${configFile}.\n`)

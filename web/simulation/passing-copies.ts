@@ -100,7 +100,8 @@ function withLostNodes(settings: string, cluster: Simulation, names: ReadonlyMap
   const lost = new Map<string, string>()
   for (const task of store?.all("tasks") ?? []) {
     const host = cluster.world.host(task.NodeID ?? "")
-    if (host?.running === false && task.Slot !== undefined && !running.has(slotOf(task)))
+    const isWanted = task.Slot !== undefined && task.DesiredState !== "remove" && store?.get("services", task.ServiceID)
+    if (host?.running === false && isWanted && !running.has(slotOf(task)))
       lost.set(names.get(host.name) ?? host.name, slotOf(task))
   }
   // Only the last fault of a node is the one that lasts.

@@ -1,4 +1,8 @@
+import { shellWord } from "../../../core/shell-word.ts"
+import type { ClusterStore } from "../../../core/store/store.ts"
+import type { ControlRequest } from "../../../nodes/manager/controlapi/request.ts"
 import { readerOf } from "../../../nodes/manager/reads.ts"
+import { isSameButForScale } from "../../../nodes/manager/stacks/records.ts"
 import { describeInput, withHostNames } from "../../world/describe-input.ts"
 import type { Input } from "../../world/input.ts"
 import type { World } from "../../world/world.ts"
@@ -15,6 +19,38 @@ export function isAction(input: Input): boolean {
   const { request } = input
   const isPreview = ("preview" in request && request.preview) || ("dryRun" in request && request.dryRun)
   return readerOf(request) === undefined && !dryRuns.test(request.op) && !isPreview
+}
+
+/** The command for a fault, a drain or a scaling that is about to be applied. A copied rehearsal makes its steps from these. */
+export function commandFor(input: Input, world: World): string | undefined {
+  switch (input.type) {
+    case "crash":
+    case "stop":
+    case "start":
+      return `drydock machine ${shellWord(input.type)} ${shellWord(input.host)}`
+    case "isolate":
+      return `drydock machine cut ${shellWord(input.host)}`
+    case "heal":
+      return "drydock machine heal"
+    case "request":
+      return commandForUpdate(input.request, world.bestStore())
+    default:
+      return undefined
+  }
+}
+
+function commandForUpdate(request: ControlRequest, store: ClusterStore | undefined): string | undefined {
+  if (request.op === "node.update") {
+    const node = store?.get("nodes", request.name)
+    const { Availability } = request.spec
+    if (node === undefined || node.Spec.Availability === Availability) return undefined
+    return `docker node update --availability ${shellWord(Availability)} ${shellWord(node.Description.Hostname)}`
+  }
+  if (request.op !== "service.update" || request.rollback) return undefined
+  const before = store?.get("services", request.name)?.Spec
+  const replicas = request.spec.Mode?.Replicated?.Replicas
+  const isScaled = before && before.Mode?.Replicated?.Replicas !== replicas && isSameButForScale(before, request.spec)
+  return isScaled ? `docker service scale ${shellWord(`${before.Name}=${replicas}`)}` : undefined
 }
 
 /** What users call the requests to an engine whose names do not say it. */

@@ -4,6 +4,7 @@ import { userLabelOf } from "../../../core/model/labels/user-labels.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { encodeAuth, noLogin } from "../../../core/registry-auth.ts"
 import { pack, unpack } from "../../../core/tar/tar.ts"
+import { imageReferenceError } from "../../../nodes/manager/controlapi/image-reference.ts"
 import { signalNumber } from "../../docker/kernel/signals.ts"
 import type { Input } from "../../world/input.ts"
 import { decisionsOf } from "./decisions.ts"
@@ -135,6 +136,10 @@ export class Cleaner {
         return text
       case "reference":
         return this.names.has(text) || this.names.has(text.replace(/^sha256:/, "")) ? text : this.#string(text, "path")
+      case "image":
+        if (/^[0-9a-f]{64}$/.test(text) || imageReferenceError(text) === undefined) return this.#string(text, "name")
+        // In capitals, the marker is refused too.
+        return this.#texts.keeps(text) ? text : this.#lose(text).toUpperCase()
       case "word":
         return fixedWords.has(text) || signalNumber(text) !== undefined ? text : this.#value(text)
       case "path":
@@ -194,6 +199,7 @@ export class Cleaner {
   #label(key: string, value: string): readonly [string, string] {
     const texts = this.#texts
     if (hashLabels.has(key)) return [key, texts.markerOf(value)]
+    if (key === "com.docker.stack.image") return [key, this.#string(value, "image")]
     if (keptLabels.has(key) || texts.keeps(`${key}=${value}`)) return [key, value]
     const known = userLabelOf(key)
     if (known === undefined) return [texts.markerOf(key), texts.markerOf(value)]

@@ -70,7 +70,8 @@ export const requests: Decisions<ControlRequest, "op"> = {
   "stack.deploy": {
     ...releasing,
     stack: fields.stack,
-    variables: { Set: "name", Blank: "name", Secret: "name" },
+    // A dollar sign in a password makes the rest of it a blank variable.
+    variables: { Set: "name", Blank: "value", Secret: "name" },
     ...plain("prune", "rotate", "keepImages"),
   },
   "stack.rollback": { ...releasing, ...named, to: "plain" },

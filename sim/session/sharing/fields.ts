@@ -16,6 +16,8 @@ export type Rule =
   | "name"
   /** A name or ID that something in the run has. Any other text is treated as a value. */
   | "reference"
+  /** An image's reference or ID. Any other text, such as a URL with a login, is treated as a value. */
+  | "image"
   /** One of Docker's `fixedWords`, or a signal. Any other text is treated as a value. */
   | "word"
   /** What `Texts` keeps. A marker replaces any other string or key, with a slash before it for a `path`. */
@@ -58,7 +60,7 @@ export const apiMembers: Readonly<Record<string, Readonly<Record<string, Rule>>>
   "swarm.TaskSpec": { Resources: "name", Placement: "name", Runtime: "word" },
   "swarm.NetworkAttachmentConfig": { Target: "reference", Aliases: "name" },
   "swarm.ContainerSpec": {
-    Image: "name",
+    Image: "image",
     Command: "command",
     Args: "command",
     Env: "variable",
@@ -95,7 +97,7 @@ const prefixed = (prefix: string, names: string): ReadonlyArray<string> => names
 
 /** The labels that a link keeps with their values, besides the valid ones of `user-labels.ts`. */
 export const keptLabels: ReadonlySet<string> = new Set([
-  ...prefixed("com.docker.stack.", "namespace image"),
+  "com.docker.stack.namespace",
   ...prefixed("com.docker.compose.", "project service container-number oneoff network volume"),
   ...prefixed("drydock.", "depends-on triggers retired report-start check.kind check.failure-action keep"),
   ...prefixed("drydock.", "no-retry may-finish may-stop-first stopped one-off placeholder"),

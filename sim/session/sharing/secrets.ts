@@ -3,8 +3,8 @@ import { unpack } from "../../../core/tar/tar.ts"
 import { objectAt } from "../../../nodes/api/http/json.ts"
 import type { Input } from "../../world/input.ts"
 
-/** Where compose puts the secrets of a standalone container. */
-const secretsFolder = /^\/*run\/+secrets(\/|$)/
+/** Where compose puts the secrets of a standalone container, unless they have a target of their own. */
+const secretsFolder = "/run/secrets"
 
 const decoded = (base64 = ""): string => Buffer.from(base64, "base64").toString()
 
@@ -17,16 +17,19 @@ function loginIn(auth: string): Readonly<Record<string, unknown>> {
   }
 }
 
-/** The contents of Docker's secrets, the registry logins and the swarm's keys that an input has. */
-export function* secretsIn(input: Input): Generator<string> {
+/**
+ * The contents of Docker's secrets, the registry logins and the swarm's keys that an input has. `targets` are the other
+ * paths at which containers get secrets.
+ */
+export function* secretsIn(input: Input, targets: ReadonlyArray<string> = []): Generator<string> {
   yield* inFields(input, "")
   if (input.type === "unlock") yield input.key
   if (input.type !== "engine") return
   const { request } = input
-  if (request.op === "extract") yield* secretFiles(request.archive, request.path)
+  if (request.op === "extract") yield* secretFiles(request.archive, request.path, targets)
   if (request.op !== "create") return
   for (const { Source = "", Target = "" } of request.container.spec.ContainerSpec?.Mounts ?? [])
-    yield* secretFiles(request.files?.[Source] ?? "", Target)
+    yield* secretFiles(request.files?.[Source] ?? "", Target, targets)
 }
 
 function* inFields(value: unknown, field: string, isSecret = false): Generator<string> {
@@ -44,7 +47,10 @@ function* inFields(value: unknown, field: string, isSecret = false): Generator<s
   }
 }
 
-function* secretFiles(archive: string, folder: string): Generator<string> {
+function* secretFiles(archive: string, folder: string, targets: ReadonlyArray<string>): Generator<string> {
+  const asFolder = (path: string): string => `/${path}/`.replace(/\/+/g, "/")
+  const places = [secretsFolder, ...targets].map(asFolder)
   for (const [path, entry] of unpack(Buffer.from(archive, "base64")))
-    if (entry.type === "file" && secretsFolder.test(`${folder}/${path}`)) yield textOf(entry.data)
+    if (entry.type === "file" && places.some((place) => asFolder(`${folder}/${path}`).startsWith(place)))
+      yield textOf(entry.data)
 }

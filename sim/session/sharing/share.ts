@@ -11,6 +11,8 @@ import { type Allowance, Texts } from "./texts.ts"
 export interface Sharing extends Allowance {
   /** The secrets that the sender has besides those in the run's requests, such as the contents of their source files. */
   readonly secrets?: ReadonlyArray<string>
+  /** The paths at which the sender's compose files put secrets into containers. */
+  readonly secretTargets?: ReadonlyArray<string>
 }
 
 /** How long both runs go on before they are compared. A service that was just deployed has not failed yet. */
@@ -24,7 +26,8 @@ const settling_ms = seconds(30)
 export function sharedRun(run: Run, sharing: Sharing = {}): Run {
   const { entries, end = entries.at(-1), from } = run
   const inputs = entries.map(({ input }) => input)
-  const texts = new Texts(sharing, [...(sharing.secrets ?? []), ...inputs.flatMap((input) => [...secretsIn(input)])])
+  const sent = inputs.flatMap((input) => [...secretsIn(input, sharing.secretTargets)])
+  const texts = new Texts(sharing, [...(sharing.secrets ?? []), ...sent])
   const original = new OriginalRun(run.options)
   if (end) new Sequel(original, entries).runUntil(end.at + settling_ms)
 
@@ -56,12 +59,12 @@ export function sharedRun(run: Run, sharing: Sharing = {}): Run {
   }
 }
 
-/** The lines of the terminal that a link keeps. Comments about the `actions` until the next line replace any other. */
+/** The lines of the terminal that a link keeps. The `actions` until the next line replace any other. */
 function sharedActs(acts: ReadonlyArray<Act>, actions: ReadonlyArray<Act>, texts: Texts): ReadonlyArray<Act> {
   const kept = acts.filter(({ line }) => texts.keeps(line)).map(({ at, line }) => ({ at, line }))
   const droppedAt = new Set(acts.flatMap(({ at, line }) => (texts.keeps(line) ? [] : at)))
   const described = actions
-    .filter((action) => droppedAt.has(Math.max(...acts.flatMap(({ at }) => (at <= action.at ? at : [])))))
     .filter(({ line }, at, all) => line !== all[at - 1]?.line)
-  return [...kept, ...described.map(({ at, line }) => ({ at, line: `# ${line}` }))].sort((a, b) => a.at - b.at)
+    .filter((action) => droppedAt.has(Math.max(...acts.flatMap(({ at }) => (at <= action.at ? at : [])))))
+  return [...kept, ...described].sort((a, b) => a.at - b.at)
 }

@@ -124,7 +124,7 @@ const nginxConfig = "events {}\nhttp { server { listen 8080; } }\n"
 describe("a made-up text never reaches a link, in whole or in part", () => {
   /** The strings that a link is meant to keep, by their last one or two fields. This list is independent of the source's. */
   const listed =
-    /(^|\.)(host|a|b|Name|name|[Ii]mage|Set|Blank|Secret|Skipped|Retired|ExternalNetworks|localNetworks|names|[Aa]liases|Driver|references?|Reference|message|Mountpoint|Created(At)?|Id|execId|create\.containerId|networks\.id|\w+Addrs?|address(es)?|defaultAddrPool|Subnet|IPRange|Gateway|NetworkMode|PortBindings|ExposedPorts|IPAMConfig|size|settings\.RestartPolicy|HostConfig\.RestartPolicy|(ConfigFrom|Resources|Placement)(\..*)?|node\.update\.spec\.Labels)$/
+    /(^|\.)(host|a|b|Name|name|[Ii]mage|Set|Secret|Skipped|Retired|ExternalNetworks|localNetworks|names|[Aa]liases|Driver|references?|Reference|message|Mountpoint|Created(At)?|Id|execId|create\.containerId|networks\.id|\w+Addrs?|address(es)?|defaultAddrPool|Subnet|IPRange|Gateway|NetworkMode|PortBindings|ExposedPorts|IPAMConfig|size|settings\.RestartPolicy|HostConfig\.RestartPolicy|(ConfigFrom|Resources|Placement)(\..*)?|node\.update\.spec\.Labels)$/
   const unlisted = /(File|Ulimits|Ports|ports)\.Name$/
 
   /** A value for a decision, with the text in each string and key that is not listed. */
