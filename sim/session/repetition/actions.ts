@@ -58,6 +58,7 @@ const engineWords: Readonly<Record<string, string>> = {
   create: "create container",
   input: "type into",
   extract: "copy files into",
+  networks: "change the networks of",
   upload: "upload a layer",
   "make-image": "build image",
 }
