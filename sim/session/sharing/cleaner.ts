@@ -146,8 +146,9 @@ export class Cleaner {
         return this.#texts.keeps(text) ? text : `${text.startsWith("/") ? "/" : ""}${this.#lose(text)}`
       case "variable": {
         const [, name, value = ""] = /^([\w.-]+)=(.*)$/s.exec(text) ?? []
-        if (name === undefined) return this.#value(text)
-        return value === "" || this.#texts.keeps(text) ? text : `${name}=${this.#lose(value)}`
+        // Without a value, the name may be the last line of a key in an env file, with its padding.
+        if (name === undefined || /^=*$/.test(value)) return this.#value(text)
+        return this.#texts.keeps(text) ? text : `${name}=${this.#lose(value)}`
       }
       case "config":
       case "secret": {

@@ -9,7 +9,8 @@ import { drydockVersion } from "../../../core/version.ts"
 import type { ControlRequest } from "../../../nodes/manager/controlapi/request.ts"
 import { RecordingWriter, readRecording } from "../../../sim/session/recording.ts"
 import { runOfRecording } from "../../../sim/session/run.ts"
-import { readLink, runToLink } from "../../../sim/session/run-link.ts"
+import { packedRun, readLink } from "../../../sim/session/run-link.ts"
+import { sharedRun } from "../../../sim/session/sharing/share.ts"
 import type { Input } from "../../../sim/world/input.ts"
 import { PageCluster } from "../../../web/simulation/page-cluster.ts"
 import { keptFile } from "../../releases/kept-file.ts"
@@ -266,7 +267,7 @@ it.each(["recording", "recording-ports", "recording-guarded", "recording-kill-da
     const original = await PageCluster.open(runOfRecording(recording))
     original.suspend()
     for (const includesValues of [false, true]) {
-      const link = await readLink(await runToLink(original.run, { includesValues }))
+      const link = await readLink(await packedRun(sharedRun(original.run, { includesValues })))
       if (typeof link === "string") throw new Error(link)
       const page = await PageCluster.open(link)
       page.suspend()

@@ -1,6 +1,7 @@
 import { expect, it } from "vitest"
 import { drydockVersion } from "../../../core/version.ts"
-import { readLink, runFromLink, runToLink } from "../../../sim/session/run-link.ts"
+import { packedRun, readLink, runFromLink } from "../../../sim/session/run-link.ts"
+import { sharedRun } from "../../../sim/session/sharing/share.ts"
 
 const options = { seed: "link", managers: 1, workers: 0, start: 0 }
 
@@ -11,7 +12,7 @@ it("a link brings back the run, without the contents of its secrets", async () =
     host: "manager1",
     request: { op: "secret.create", spec: { Name: "db", Data } },
   } as const
-  const run = await runFromLink(await runToLink({ options, entries: [{ event: 1, at: 2, input }] }))
+  const run = await runFromLink(await packedRun(sharedRun({ options, entries: [{ event: 1, at: 2, input }] })))
   expect(run).toMatchObject({ options, entries: [{ at: 2, input: { type: "request" } }] })
   expect(JSON.stringify(run)).toContain('"db"')
   expect(JSON.stringify(run)).not.toContain(Data)
@@ -69,7 +70,7 @@ it.each([
 })
 
 it("a link says which release wrote it, and a refusal names both", async () => {
-  const run = await runFromLink(await runToLink({ options, entries: [] }))
+  const run = await runFromLink(await packedRun(sharedRun({ options, entries: [] })))
   expect(run?.program).toBe(drydockVersion)
   const later = await readLink(
     await linkOf({ program: "7.0.0", options, entries: [{ ...heal, input: { type: "new" } }] }),

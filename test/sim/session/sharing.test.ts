@@ -256,6 +256,12 @@ describe("a link", () => {
     expect(link).toMatchObject({ entries: sender.log.entries, acts })
   })
 
+  it("does not take the last line of a key in an env file for the name of a variable", () => {
+    const sender = new Sender()
+    sender.create("web", { Image: "nginx", Env: ["MIIEtiger==", "MIIElion="] })
+    expect(readable(opened(sender.soFar).link)).not.toContain("MIIE")
+  })
+
   it("gives equal values one marker, so that tasks are replaced exactly when they were", () => {
     const sender = new Sender()
     sender.create("web", { Image: "nginx", Env: ["A=tiger", "B=tiger", "C=lion"], Hosts: ["10.0.0.1 one"] })
