@@ -130,7 +130,9 @@ export class ElectionClients implements Clients {
   #list(process: NodeProcess, done: () => void = () => {}): void {
     const call = this.history.beginList()
     const end = (values: unknown): void => {
-      call.end(values, process.id)
+      // A follower's silence must not hide the leader's error.
+      if (values === undefined) this.history.lastErrors.list ??= `${process.id} returned undefined`
+      else call.end(values, process.id)
       done()
     }
     const fail = (error: string): void => {

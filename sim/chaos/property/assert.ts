@@ -3,6 +3,7 @@ import type { Arbitrary, RunDetails } from "fast-check"
 import { orchestratorNames } from "../../../core/model/differences.ts"
 import type { Policy } from "../../../core/store/policy.ts"
 import { checkOptionNames } from "../../cluster/arguments.ts"
+import { warnOnce } from "../../cluster/warnings.ts"
 import { savesFailures } from "../../session/save-file.ts"
 import { foldRepeats } from "../fold-repeats.ts"
 import type { Failure } from "../suite.ts"
@@ -128,7 +129,7 @@ export function assertProperty<S extends Schedule, FC extends FastCheck = typeof
     const counts = { fault: effects.length, ...(options.workload ? countCalls(calls) : !options.setup && ofRaft) }
     const passed = [
       describePass(all, runs, counts),
-      ...(options.setup && !options.workload ? describeMissingWorkload(checks) : []),
+      ...reportMissingWorkload(checks, options),
       ...describeStayedDown(stayedDown),
       ...describeSpared(hosts, hitHosts),
       ...describeOrchestrator(policy, checks),
@@ -137,10 +138,17 @@ export function assertProperty<S extends Schedule, FC extends FastCheck = typeof
   }) as Searched<FC, Required<PropertyResult>>
 }
 
-const describeMissingWorkload = (checks: ReadonlyArray<Pick<Check<never>, "name" | "rule">>): Array<string> =>
-  checks
+/** Warns of checks that seem to judge a stack's data, and returns the warnings. */
+function reportMissingWorkload(
+  checks: ReadonlyArray<Pick<Check<never>, "name" | "rule">>,
+  { setup, workload }: Pick<RunOptions, "setup" | "workload">,
+): ReadonlyArray<string> {
+  const warnings = (setup && !workload ? checks : [])
     .filter(({ rule }) => rule?.kind === "workload")
     .map(({ name }) => `Without a workload, "${name}" has judged only the managers' state, and not your data.`)
+  for (const warning of warnings) warnOnce(warning)
+  return warnings
+}
 
 const policyOfRun = (run: ChaosRun): Policy | undefined =>
   run instanceof ClusterTarget ? run.cluster.world.policy : undefined
@@ -168,7 +176,9 @@ export function assertSchedule<S extends WrittenSchedule>(
   checks: ReadonlyArray<Check<RunOf<S>>>,
   options: RunOptions = {},
 ): RunResult<S> {
-  return requirePassed(runSchedule(schedule, checks, options), schedule)
+  const result = requirePassed(runSchedule(schedule, checks, options), schedule)
+  reportMissingWorkload(checks, options)
+  return result
 }
 
 export function requirePassed<Outcome extends Explainable>(outcome: Outcome, schedule: Steps): Outcome {

@@ -163,8 +163,15 @@ export class StackClients implements Clients {
       "add",
       () => this.#workload.add(call.value),
       (reply, by) => {
-        const outcome = this.#outcomeOf(reply)
-        call.end(outcome, by, describeReply(reply, by))
+        let outcome: WriteOutcome = "unknown"
+        let words = describeReply(reply, by)
+        try {
+          outcome = this.#outcomeOf(reply)
+        } catch (error) {
+          // A proxy's error page is no JSON, for example.
+          words = `outcomeOf could not read the response (${messageOf(error)}): ${words}`
+        }
+        call.end(outcome, by, words)
         // A service has just come back, perhaps without some of its data.
         if (outcome === "acknowledged" && this.#hasLastAddFailed)
           this.#addAt = Math.min(this.#addAt, this.now + retry_ms)
@@ -180,13 +187,7 @@ export class StackClients implements Clients {
     const response = reply.success
     if (this.#workload.outcomeOf === undefined) return isSuccess(response) ? "acknowledged" : "unknown"
 
-    let outcome: WriteOutcome
-    try {
-      outcome = this.#workload.outcomeOf(response)
-    } catch {
-      // A proxy's error page is no JSON, for example.
-      return "unknown"
-    }
+    const outcome = this.#workload.outcomeOf(response)
     this.#followUps.push(() => asMisuse("outcomeOf", () => oneOf(writeOutcomes).check(outcome, "its result", {})))
     return writeOutcomes.includes(outcome) ? outcome : "unknown"
   }

@@ -1,6 +1,6 @@
 import type { Millis } from "../../../core/instant.ts"
 import { shortened, shownLine } from "../../../core/shown-text.ts"
-import { isAnswered, type WorkloadHistory } from "./history.ts"
+import { type AnsweredCall, isAnswered, type WorkloadHistory } from "./history.ts"
 
 /** The `kind` of a failure in which the clients could not test anything. */
 export const workloadFailure = "workload"
@@ -45,19 +45,22 @@ export function* readLast(
     const [oldest] = history.acknowledged.values()
     return oldest !== undefined && history.lastReads.every(({ call }) => call > oldest.end)
   }
+  const areComplete = (reads: ReadonlyArray<AnsweredCall>): boolean =>
+    reads.length > 0 && reads.every((read) => history.missingFrom(read).length === 0)
 
   for (let pause_ms = firstPause_ms; ; pause_ms *= 2) {
     const isLastRound = clients.now >= end
     const first = history.calls.length
-    yield { span_ms: pause_ms, isDone: clients.listEverywhere() }
-    history.lastReads = history.calls.slice(first).filter(isAnswered)
-
-    const { lastReads, acknowledged } = history
-    const isComplete = lastReads.length > 0 && lastReads.every((read) => history.missingFrom(read).length === 0)
-    if ((isComplete && hasEvidence()) || isLastRound) break
+    const answers = (): ReadonlyArray<AnsweredCall> => history.calls.slice(first).filter(isAnswered)
+    const isDone = clients.listEverywhere()
+    yield { span_ms: pause_ms, isDone }
+    // The replica that lacks a value may be the slowest.
+    if (!isDone() && areComplete(answers())) yield { span_ms: limit_ms, isDone }
+    history.lastReads = answers()
+    if ((areComplete(history.lastReads) && hasEvidence()) || isLastRound) break
 
     // A new Raft leader commits the entries of earlier terms only together with one of its own.
-    if (acknowledged.size === acknowledgedBefore) clients.add()
+    if (history.acknowledged.size === acknowledgedBefore) clients.add()
     yield { span_ms: Math.max(0, Math.min(pause_ms, end - clients.now)), isDone: () => false }
   }
 

@@ -39,8 +39,19 @@ function describeGap(history: WorkloadHistory, read: AnsweredCall, predicate: st
   return [
     `the acknowledged value ${value} ${predicate}${more}`,
     ...timeline(history, add, `acknowledged ${value}`, read, listed),
+    ...describeStranger(history, read),
   ].join("\n  ")
 }
+
+/** A value only seems to be missing if the list has it in another form, such as a whole row. */
+function describeStranger({ calls, initial }: WorkloadHistory, read: AnsweredCall): ReadonlyArray<string> {
+  const sent = new Set(calls.flatMap(({ action }) => (action.type === "add" ? action.value : [])))
+  const stranger = [...read.result.values].find((value) => !sent.has(value) && !initial.has(value))
+  if (stranger === undefined) return []
+  return [`That list has ${quote(stranger)}, which no client has sent. List each value just as it was added.`]
+}
+
+const quote = (value: string): string => shownLine(shortened(JSON.stringify(value), value_max))
 
 function findUnexpectedValue(history: WorkloadHistory): string | undefined {
   const adds = new Map(history.calls.flatMap((call) => (call.action.type === "add" ? [[call.action.value, call]] : [])))
@@ -49,7 +60,7 @@ function findUnexpectedValue(history: WorkloadHistory): string | undefined {
       if (history.initial.has(value)) continue
       const add = adds.get(value)
       if (add === undefined || add.call > read.end) {
-        const quoted = shownLine(shortened(JSON.stringify(value), value_max))
+        const quoted = quote(value)
         return `the value ${quoted} was listed, although no client had sent it\n  ${lineOf(read, `listed ${quoted}`)}`
       }
       if (isAnswered(add) && add.result.isRefusal) {

@@ -127,6 +127,11 @@ it.each<[string, Partial<NonNullable<ElectionSpec["workload"]>>, RegExp]>([
     /^workload: no list succeeded.* no quorum\n/,
   ],
   [
+    "fails at the only node that lists",
+    { list: ({ leads }) => (leads ? expect.unreachable("no index") : undefined) },
+    /^workload: no list succeeded.* n1: .*no index/,
+  ],
+  [
     "lists something else",
     { list: () => "1,2" as never },
     /^workload: no list succeeded.* expected an array of values/,

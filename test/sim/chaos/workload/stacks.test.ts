@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs"
 import fc from "fast-check"
-import { expect, it } from "vitest"
+import { expect, it, vi } from "vitest"
 import * as chaos from "../../../../sim/chaos/index.ts"
 import type { Cluster } from "../../../../sim/index.ts"
 
@@ -90,6 +90,27 @@ it("the last reads reach every replica", () => {
   expect(failureOf({ setup }, [{ do: "heal", wait_ms: 1_000 }], [chaos.noLostWrites()])?.kind).toBe("no lost writes")
 })
 
+it("the last reads wait for a slow replica, although a fast one has every value", () => {
+  const setup = serving({
+    before: 'const isFirst = process.env.SLOT === "1"',
+    add: "if (isFirst) memory.push(value); end(isFirst ? 201 : 503)",
+    list: "setTimeout(() => end(200, memory), isFirst ? 0 : 3000)",
+    more: { volumes: [], environment: { SLOT: "{{.Task.Slot}}" }, deploy: { replicas: 2 } },
+  })
+
+  expect(failureOf({ setup }, [], [chaos.noLostWrites()])?.what).toMatch(/shop_api\.2 on \w+ listed 0 values/)
+})
+
+it("the report has the error of an outcomeOf that always throws", () => {
+  const outcomeOf = (): never => {
+    throw new Error("no such field")
+  }
+
+  expect(failureOf({ setup: serving(), workload: { ...workload, outcomeOf } })?.what).toMatch(
+    /^no add was acknowledged.*outcomeOf could not read the response \(no such field\).*HTTP 201/,
+  )
+})
+
 it("an error may or may not have taken effect, unless outcomeOf calls it a refusal", () => {
   const setup = serving({ add: "if (value % 3) save(); end(value % 3 === 1 ? 201 : 409)" })
   const outcomeOf = ({ status }: { status: number }) => (status === 201 ? "acknowledged" : "refused")
@@ -146,4 +167,14 @@ it("without a workload, the summary of a stack counts no writes, and says whose 
   const { summary } = chaos.assertProperty(fc, oneCrash, [chaos.noLostWrites()], { setup() {}, seed: 1, numRuns: 3 })
 
   expect(summary).toMatch(/^Passed "no lost writes" in 3 runs, with 3 faults\. Without a workload, .* not your data\./)
+})
+
+it("a kept schedule of a stack warns if its workload was left out", () => {
+  const warn = vi.spyOn(console, "warn").mockImplementation(() => {})
+  // A warning is printed once, so the check has a name that no other test uses.
+  chaos.assertSchedule(scheduleOf(), [{ ...chaos.noLostWrites(), name: "no lost orders" }], { setup() {} })
+  const warnings = warn.mock.calls.flat()
+  warn.mockRestore()
+
+  expect(warnings).toEqual([expect.stringMatching(/Without a workload, "no lost orders" .* not your data/)])
 })

@@ -98,6 +98,13 @@ it("the report has the acknowledgement, the last fault before it, and the faults
   `)
 })
 
+it("the report of a missing value shows what was listed in its place, such as a whole row", () => {
+  const store = new Store()
+  store.values.add(JSON.stringify({ id: store.add("acknowledged", false) }))
+
+  expect(store.judge()).toMatch(/without 1\n {2}That list has "{\\"id\\":1}", which no client has sent\./)
+})
+
 it("a value that arrives late is not lost, but the reads without it are stale", () => {
   const store = new Store()
   const value = store.add("acknowledged", false)
