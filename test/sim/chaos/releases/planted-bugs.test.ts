@@ -12,6 +12,7 @@ import * as steps from "../../../../nodes/manager/stacks/take-step.ts"
 import * as revisions from "../../../../scheduler/orchestrator/revisions.ts"
 import * as tasks from "../../../../scheduler/tasks.ts"
 import * as binding from "../../../../scheduler/volumes/binding.ts"
+import * as ownCopies from "../../../../scheduler/volumes/own-copies.ts"
 import { type Change, crashPoints, runWithCrash } from "./crash-points.ts"
 import { deploy, lostAnswer, play, rollBack } from "./schedules.ts"
 
@@ -130,6 +131,9 @@ describe("crashes at every entry find", () => {
 
   it("a database that is placed away from its volume again and again", () => {
     vi.spyOn(binding, "boundVolumes").mockReturnValue([])
+    expect(search("release")).toThrow("but has written volume")
+    // Without the scheduler's own assertion, the search finds it by its effect.
+    vi.spyOn(ownCopies, "startsOnItsCopy").mockReturnValue(true)
     expect(search("release")).toThrow("the leader does not stop writing")
   })
 
