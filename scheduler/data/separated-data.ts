@@ -1,5 +1,6 @@
 // Finds services that cannot run as their specs say, because of where their data is or because of their constraints.
 
+import { isKnownDatabase } from "../../core/model/data/databases.ts"
 import { serverOfService } from "../../core/model/data/servers.ts"
 import { modeOf, replicasOf } from "../../core/model/defaults.ts"
 import { volumeLabel } from "../../core/model/labels/volume-labels.ts"
@@ -57,9 +58,11 @@ export const surplusWriters = (specs: Specs, { volumes }: DataFacts): ReadonlyAr
 
         // A host folder needs no label, because a service with this constraint gets no anchor for it.
         const label = HostFolder ? "" : `, and "${volumeLabel}.${use.target}: per-node" to deploy.labels`
-        const advice = IsImplied
-          ? `For a replica set, ${replicaSetAdvice}`
+        // A database's replicas can never share their files, and `per-node` would let it start empty.
+        const ifChosen = isKnownDatabase(spec)
+          ? "Set deploy.replicas to 1"
           : `If its replicas can share the files, add the constraint node.hostname==${Home}${label}`
+        const advice = IsImplied ? `For a replica set, ${replicaSetAdvice}` : ifChosen
         const Message = `only one replica of ${spec.Name} can run, because ${HostFolder ?? `volume ${Name}`} on ${Home} is protected from a second writer. ${advice}`
         return { Kind: "second writer", Services: [spec.Name], Volume: Name, Message }
       }),
