@@ -1,6 +1,7 @@
 import * as Result from "effect/Result"
 import type { Millis } from "../../../core/instant.ts"
 import { Random } from "../../../core/random.ts"
+import { messageOf } from "../../../core/thrown.ts"
 import { replicaOf } from "../../actions/engines.ts"
 import { oneOf } from "../../actions/fields.ts"
 import { checkOptionNames } from "../../cluster/arguments.ts"
@@ -13,7 +14,6 @@ import type { FailureCode, Stream } from "../../ports/stream.ts"
 import {
   isAnswered,
   type ListedValues,
-  messageOf,
   WorkloadHistory,
   type WriteOutcome,
   writeOutcomes,

@@ -130,5 +130,3 @@ function readValues(given: unknown): ReadonlySet<string> {
     Array.from(given, (value: unknown) => (typeof value === "object" ? JSON.stringify(value) : String(value))),
   )
 }
-
-export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error))
