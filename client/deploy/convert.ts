@@ -9,6 +9,7 @@ import { taggedImage } from "../../core/image-name.ts"
 import { checkLabel } from "../../core/model/check.ts"
 import type { Labels } from "../../core/model/common.ts"
 import { pathKey } from "../../core/model/data/project-files.ts"
+import { needsItsData } from "../../core/model/data/servers.ts"
 import { isJobMode, modeOf } from "../../core/model/defaults.ts"
 import { copiedLabel } from "../../core/model/labels/own-labels.ts"
 import {
@@ -182,6 +183,8 @@ const splitRefusals = (loaded: DeployableProject, key: string, spec: ServiceSpec
       loaded,
       ["services", key, "volumes"],
       `service ${key}: its replicas share the data in ${Target}, and would get a different copy on each node`,
-      `set deploy.replicas to 1, or add "${volumeLabel}.${Target}: per-node" to deploy.labels and the constraint node.hostname==NAME for the node with the data. If copies will do, the label is enough`,
+      needsItsData(spec)
+        ? "set deploy.replicas to 1. Or for a replica set, mount a volume with {{.Task.Slot}} in its name. Each new volume starts empty"
+        : `set deploy.replicas to 1, or add "${volumeLabel}.${Target}: per-node" to deploy.labels and the constraint node.hostname==NAME for the node with the data. If copies will do, the label is enough`,
     ),
   )

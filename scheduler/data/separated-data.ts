@@ -1,7 +1,6 @@
 // Finds services that cannot run as their specs say, because of where their data is or because of their constraints.
 
-import { isKnownDatabase } from "../../core/model/data/databases.ts"
-import { serverOfService } from "../../core/model/data/servers.ts"
+import { needsItsData, serverOfService } from "../../core/model/data/servers.ts"
 import { modeOf, replicasOf } from "../../core/model/defaults.ts"
 import { volumeLabel } from "../../core/model/labels/volume-labels.ts"
 import { imageVolume, useOf, usesOf } from "../../core/model/mounts.ts"
@@ -59,7 +58,7 @@ export const surplusWriters = (specs: Specs, { volumes }: DataFacts): ReadonlyAr
         // A host folder needs no label, because a service with this constraint gets no anchor for it.
         const label = HostFolder ? "" : `, and "${volumeLabel}.${use.target}: per-node" to deploy.labels`
         // A database's replicas can never share their files, and `per-node` would let it start empty.
-        const ifChosen = isKnownDatabase(spec)
+        const ifChosen = needsItsData(spec)
           ? "Set deploy.replicas to 1"
           : `If its replicas can share the files, add the constraint node.hostname==${Home}${label}`
         const advice = IsImplied ? `For a replica set, ${replicaSetAdvice}` : ifChosen

@@ -139,7 +139,7 @@ it("names untracked files in a folder that was empty at first until the user cho
   await shop.deploys()
   shop.shell("app", "printf kept- | tee /files/a /data/a")
   for (const name of ["files", "data"]) shop.write(`${name}/b`, name)
-  expect(await shop.deploys()).toMatch(/no changes\n.*--path .\/data=ship.*\n.*--path .\/files=ship/)
+  expect(await shop.deploys()).toMatch(/no changes\n.*\n.*--path .\/data=ship.*\n.*\n.*\n.*--path .\/files=ship/)
   expect(shop.shell("app", "cat /data/* /files/*")).toBe("kept-kept-")
   await shop.deploys(0, "--path", "files=ship", "--path", "data=empty")
   expect(await shop.deploys()).not.toContain("--path")

@@ -183,7 +183,7 @@ it("says that a service waits for its node once it has written to a path, and ho
   const shop = mounting(["./init:/init"], { "init/a.sql": "" })
   shop.track("init")
   expect(await shop.deploys(0, "--dry-run")).toMatch(
-    /init: once a service has written here, it is tied to its node.*PATH=per-node/,
+    /init: once a service has written here, it is tied to its node.*\n.*\n.*PATH=per-node/,
   )
 })
 
