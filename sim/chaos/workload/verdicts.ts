@@ -39,16 +39,16 @@ function describeGap(history: WorkloadHistory, read: AnsweredCall, predicate: st
   return [
     `the acknowledged value ${value} ${predicate}${more}`,
     ...timeline(history, add, `acknowledged ${value}`, read, listed),
-    ...describeStranger(history, read),
+    ...describeUnsentValue(history, read),
   ].join("\n  ")
 }
 
 /** A value only seems to be missing if the list has it in another form, such as a whole row. */
-function describeStranger({ calls, initial }: WorkloadHistory, read: AnsweredCall): ReadonlyArray<string> {
+function describeUnsentValue({ calls, initial }: WorkloadHistory, read: AnsweredCall): ReadonlyArray<string> {
   const sent = new Set(calls.flatMap(({ action }) => (action.type === "add" ? action.value : [])))
-  const stranger = [...read.result.values].find((value) => !sent.has(value) && !initial.has(value))
-  if (stranger === undefined) return []
-  return [`That list has ${quote(stranger)}, which no client has sent. List each value just as it was added.`]
+  const unsent = [...read.result.values].find((value) => !sent.has(value) && !initial.has(value))
+  if (unsent === undefined) return []
+  return [`That list has ${quote(unsent)}, which no client has sent. List each value just as it was added.`]
 }
 
 const quote = (value: string): string => shownLine(shortened(JSON.stringify(value), value_max))

@@ -36,7 +36,7 @@ function readable(value: unknown): string {
   return [json, ...bytes].join("\n")
 }
 
-/** A made-up text of several parts. Each starts with a capital letter and "qz", so that it cannot match an ID by chance. */
+/** A made-up text of several parts. Each starts with a capital letter and "qz", so that no random ID contains it. */
 const madeUp = fc
   .array(fc.tuple(fc.stringMatching(/^[A-Z]qz[a-zA-Z]{2,5}\d{0,4}$/), fc.constantFrom(..."_-.:/@= '\"$")), {
     minLength: 1,
