@@ -162,7 +162,7 @@ function describeOrchestrator(policy: Policy | undefined, checks: ReadonlyArray<
 
 /** Replaces the numbers in a failed schedule with the names that they have selected in its run. */
 const withNamesOf = <S extends Steps>(run: ChaosRun, schedule: S): S =>
-  run instanceof ClusterTarget ? { ...schedule, steps: run.namedSteps } : schedule
+  run instanceof ClusterTarget ? { ...schedule, steps: run.chosen.namedSteps } : schedule
 
 /** Adds the run's orchestrator to a failed schedule, so that it fails again without the option `orchestrator`. */
 function withOrchestrator<S extends Steps>(schedule: S, run: ChaosRun): S {
@@ -266,7 +266,7 @@ function toKeep<S extends Steps>(
   }
   const fails = (other: ClusterSchedule): boolean => failureOf(other) !== undefined
 
-  const kept = withoutNeedlessSettings(withServiceHosts(given, outcome.run.stepTargets, fails), fails)
+  const kept = withoutNeedlessSettings(withServiceHosts(given, outcome.run.chosen.replaceableHosts, fails), fails)
   const last = failureOf(kept)
   return last ? { schedule: kept as S & ClusterSchedule, outcome: last } : { schedule, outcome }
 }

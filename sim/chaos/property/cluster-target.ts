@@ -26,13 +26,13 @@ import { checkHistory, type HistoryVerdict } from "../raft/check-history.ts"
 import type { ClientHistory } from "../raft/history.ts"
 import type { WorkloadHistory } from "../workload/history.ts"
 import { CheckMisuse } from "./check.ts"
+import { ChosenTargets } from "./chosen-targets.ts"
 import { type Coverage, CoverageMeter } from "./coverage.ts"
 import { type Effect, Effects, effectOf } from "./effects.ts"
 import { hasFaults, IdleSteps, isNeedless } from "./idle-steps.ts"
-import type { StepTarget } from "./kept-schedule.ts"
 import { hostsOf, LastingFaults } from "./lasting-faults.ts"
 import { ManagerMonitor } from "./manager-monitor.ts"
-import { isNumbered, selectedNames, withNames } from "./operator-steps.ts"
+import { withNames } from "./operator-steps.ts"
 import { playSteps, type Stage } from "./player.ts"
 import {
   awaitCatchUp,
@@ -45,7 +45,7 @@ import {
   requireMajority,
 } from "./progress.ts"
 import type { ClusterAction, ClusterSchedule } from "./schedule.ts"
-import { hostFieldsOf, referenceIn, ServiceHosts } from "./service-hosts.ts"
+import { ServiceHosts } from "./service-hosts.ts"
 import { Settling, settling_ms_max, settlingPoll_ms } from "./settling.ts"
 import { SharedList } from "./shared-list.ts"
 import { StackClients, type StackWorkload } from "./stack-clients.ts"
@@ -92,8 +92,7 @@ export class ClusterTarget implements Target, ClusterRun {
   readonly stayedDown: Array<StayedDown> = []
   /** The requests that the operator's steps have sent to the managers. */
   readonly requests: Array<OperatorRequest> = []
-  /** The hosts in the steps so far that a reference to a service could replace. */
-  readonly stepTargets: Array<StepTarget> = []
+  readonly chosen: ChosenTargets
   healedAt: Millis | undefined
   stall: string | undefined
   readonly #schedule: ClusterSchedule
@@ -118,8 +117,6 @@ export class ClusterTarget implements Target, ClusterRun {
   #writeAt: Millis = Number.POSITIVE_INFINITY
   #writes = 0
   readonly #names: StepNames
-  /** For each step that has run, the fields in which names have replaced numbers. */
-  readonly #selected: Array<object> = []
   readonly #list: SharedList
   readonly #hasClients: boolean
   readonly #serviceHosts: ServiceHosts
@@ -167,6 +164,7 @@ export class ClusterTarget implements Target, ClusterRun {
     this.#names = new StepNames(this.cluster.world, schedule)
     this.#list = new SharedList(this.cluster)
     this.#serviceHosts = new ServiceHosts(this.cluster.world)
+    this.chosen = new ChosenTargets(this.cluster.world, steps, options.setup && this.#serviceHosts)
     this.#workload = options.workload && new StackClients(this.cluster, options.workload)
     this.#hasClients =
       writeEvery_ms !== undefined || steps.some((step) => ["read", "write", "partial-partition"].includes(step.do))
@@ -194,14 +192,6 @@ export class ClusterTarget implements Target, ClusterRun {
   /** The steps without those that were skipped or refused, or had no fault to end. */
   get changingSteps(): ReadonlyArray<string> {
     return this.steps.filter((line) => !this.#idle.has(line))
-  }
-
-  /**
-   * The schedule's steps with the names that their numbers have selected, so that they mean the same in a stack with other
-   * services. Steps that have not run keep their numbers.
-   */
-  get namedSteps(): ClusterSchedule["steps"] {
-    return this.#schedule.steps.map((step, i) => ({ ...step, ...this.#selected[i] }))
   }
 
   get isHealed(): boolean {
@@ -373,7 +363,8 @@ export class ClusterTarget implements Target, ClusterRun {
         const action = this.#serviceHosts.resolve(given)
         const aimed = this.#aim(action, undefined)
         this.#names.checkContainer(action)
-        this.#select(action, aimed)
+        this.#serviceHosts.remember()
+        this.chosen.note(action, aimed)
         const due = this.#faults.begin(aimed)
         this.#effect = effectOf(action.do, (clusterRows as AnyRows)[action.do]?.kind, isTriggered)
         const hasHit = this.cluster.world.network.messageFaults.watchAdded(() => {
@@ -543,28 +534,6 @@ export class ClusterTarget implements Target, ClusterRun {
     }
     this.stall ??= awaitSteadyLeader(this.#group, runUntil)
     if (this.stall === undefined) this.#meter.partialPartitions++
-  }
-
-  /** Notes what the next step has selected, and which services run on its hosts, for the schedule that a failure prints. */
-  #select(action: ClusterAction, aimed: ClusterAction): void {
-    const step = this.#selected.length
-    const written = this.#schedule.steps[step]
-    const selected: Record<string, unknown> = { ...selectedNames(this.cluster.world, action) }
-    this.#selected.push(selected)
-    this.#serviceHosts.remember()
-
-    // An event of Raft chooses the host itself, and the host of a container only narrows the choice.
-    const keepsHost =
-      (written?.on && written.on.event !== "acknowledges") || "container" in action || "service" in action
-    for (const [field, host] of hostFieldsOf(written)) {
-      const name = String(Reflect.get(aimed, field))
-      const reference = referenceIn(host)
-      if (isNumbered(reference)) selected[field] = name
-      else if (reference !== undefined) continue
-
-      const references = this.#options.setup && !keepsHost ? this.#serviceHosts.referencesTo(name) : []
-      if (references.length > 0) this.stepTargets.push({ step, field, references })
-    }
   }
 
   /** Puts names in place of "leader" and of the hosts of services, so that the fault later ends on the same host. */
