@@ -98,7 +98,7 @@ describe.skipIf((missingDockerd() ?? missingRealImages()) !== undefined)("Postgr
       const device = folder(name)
       const placement = { constraints: [`node.hostname==${node().name}`] }
       const volumes = [`${name === "bound" ? "data" : device}:${data}`]
-      // Without another task on it, the paused node may remove the network in the middle of the engine's restart.
+      // Without another task on it, the node may remove the network in the middle of the engine's restart.
       const idle = {
         image: "real/postgres",
         pull_policy: "never",
@@ -118,13 +118,14 @@ describe.skipIf((missingDockerd() ?? missingRealImages()) !== undefined)("Postgr
       }
       await sql(first, "insert into t values (1)")
 
-      // The successor waits until the restarted database has taken a row.
+      // The successor waits until the restarted database has taken a row. A paused node would not hold it back, because
+      // a task restarts on the paused node that has its data.
+      await swarm("service", "update", "--restart-delay=1h", `${name}_db`)
       const old = await running(name)
-      await swarm("node", "update", "--availability=pause", node().name)
       await engine("restart", old)
       expect(await rows(name)).toBe("3")
       await sql(old, "insert into t values (1)")
-      await swarm("node", "update", "--availability=active", node().name)
+      await swarm("service", "update", "--detach", "--restart-delay=0s", `${name}_db`)
       await eventually("the successor runs", async () => ![old, ""].includes(await running(name)), slowly)
       expect(await running(name)).not.toContain(old)
       expect(await rows(name)).toBe("4")
