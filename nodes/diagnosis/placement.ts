@@ -20,6 +20,7 @@ import { Pipeline } from "../../scheduler/placement/pipeline.ts"
 import { nextRequestOf, type Request } from "../../scheduler/placement/request.ts"
 import { isDesiredRunning } from "../../scheduler/tasks.ts"
 import { nodeArgument } from "../../scheduler/volumes/advice.ts"
+import { barredNodes } from "../../scheduler/volumes/barred-copies.ts"
 import { acceptsNode } from "../../scheduler/volumes/users.ts"
 import type { Problem } from "../protocol/problem.ts"
 import { type Remedy, repairedBy } from "./commands.ts"
@@ -62,7 +63,7 @@ export function* examinePlacement(
   // After an election, nodes are unknown until they have reconnected.
   if (fitting.some(({ node }) => node.Status.State === "unknown" && !isOutOfAction(facts, node.ID))) return []
   if (candidates.length === 0 || fitting.some(({ node }) => isOpen(facts, node)))
-    return capacity.isAboutToGrow || tasks.length === 0 ? [] : [unexplained(search)]
+    return capacity.isAboutToGrow || tasks.length === 0 ? [] : [unexplained(facts, search)]
 
   const isEnough = fitting.reduce((sum, { info }) => sum + capacityOf(request, info), 0) >= tasks.length
   const nearest = candidates.find(({ failed }) => failed.length > 0)
@@ -132,11 +133,19 @@ const lackOf = ({ service, tasks }: Search): string =>
  * The problem when the scheduler has a reason that is not a filter, such as a group of services that has to stay
  * together.
  */
-const unexplained = (search: Search): Problem => ({
-  ...about("placement", ofService(search.service)),
-  Cause: `${lackOf(search)}: ${search.tasks[0]?.Status.Err}`,
-  Advice: "free capacity on the node that it needs. Or change deploy.placement",
-})
+function unexplained({ reader }: ClusterFacts, search: Search): Problem {
+  const [task] = search.tasks
+  const reason = task?.Status.Err
+  // Free capacity is no use on a node whose copy of a volume the task must not start on.
+  const isBarred = task && [...barredNodes(reader, task).values()].some((barred) => barred === reason)
+  return {
+    ...about("placement", ofService(search.service)),
+    Cause: `${lackOf(search)}: ${reason}`,
+    Advice: isBarred
+      ? "change deploy.placement"
+      : "free capacity on the node that it needs. Or change deploy.placement",
+  }
+}
 
 /** The problem when some nodes would fit, but each is lost, drained or paused. */
 function closedNodes(

@@ -12,7 +12,7 @@ import { each, type Work } from "../../core/work.ts"
 import { requiredVolumes } from "../../scheduler/data/whereabouts.ts"
 import { hostFoldersOf } from "../../scheduler/folders/anchors.ts"
 import { showGroups } from "../../scheduler/groups/split.ts"
-import { isLatest, nodeArgument } from "../../scheduler/volumes/advice.ts"
+import { hasDatabase, isLatest, nodeArgument } from "../../scheduler/volumes/advice.ts"
 import type { WithoutData } from "../../scheduler/volumes/left-data.ts"
 import { candidatesOf } from "../../scheduler/volumes/other-copies.ts"
 import { hostOf } from "../../scheduler/volumes/records.ts"
@@ -169,8 +169,8 @@ export function examineVolumeWait(
   if (taken) {
     const [folder] = hostFoldersOf(reader, [taken])
     const constraint = `node.hostname==${hostOf(reader, taken.Home)}`
-    const sharing =
-      folder && taken.Home ? `. If replicas can share ${folder.path}, add the constraint ${constraint}` : ""
+    const mayShare = folder && taken.Home && !hasDatabase(reader, taken)
+    const sharing = mayShare ? `. If replicas can share ${folder.path}, add the constraint ${constraint}` : ""
     return own(`${Name} has several replicas, but only one may write to its volume`, scaleBack + sharing)
   }
   const data = dataOfOtherServer(reader, task)

@@ -92,11 +92,9 @@ function boundByHomes(reader: Reader, service: Service): ReadonlyArray<string> {
         `only ${Name}.${own.slot} runs, because ${volume} is protected. For more replicas, ${replicaAdvice(reader, record)}`,
       ]
     const hasLostLabel = !isImplied && known?.Label !== undefined && own.claim.label === undefined
-    return hasLostLabel
-      ? [
-          `${volume} keeps the policy ${policy} without the label. To let the service start empty on another node, set ${optOut}`,
-        ]
-      : []
+    if (!hasLostLabel) return []
+    const advice = needsItsData(service.Spec) ? "" : `. To let the service start empty on another node, set ${optOut}`
+    return [`${volume} keeps the policy ${policy} without the label${advice}`]
   })
 }
 

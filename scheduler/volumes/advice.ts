@@ -1,5 +1,4 @@
-import { isKnownDatabase } from "../../core/model/data/databases.ts"
-import { serverOfService } from "../../core/model/data/servers.ts"
+import { needsItsData } from "../../core/model/data/servers.ts"
 import { volumeLabel } from "../../core/model/labels/volume-labels.ts"
 import { nodeName } from "../../core/model/node.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"
@@ -93,12 +92,12 @@ export function downAdvice(reader: Reader, record: VolumeRecord): string {
  * label has chosen to wait. It is never given for a database, which would start empty.
  */
 export function optOutAdvice(reader: Reader, record: VolumeRecord): string {
-  const { isImplied } = bindingOf(reader, record)
-  const isDatabase = liveUsers(reader, record).some(
-    ({ service: { Spec } }) => isKnownDatabase(Spec) && !serverOfService(Spec)?.canShare,
-  )
-  return isImplied && !isDatabase ? `; ${failoverAdvice}` : ""
+  return bindingOf(reader, record).isImplied && !hasDatabase(reader, record) ? `; ${failoverAdvice}` : ""
 }
+
+/** Whether a database that needs its data mounts the volume. */
+export const hasDatabase = (reader: Reader, record: VolumeRecord): boolean =>
+  liveUsers(reader, record).some(({ service }) => needsItsData(service.Spec))
 
 const failoverAdvice = `for a cache or a proxy's certificates, give the service the label ${volumeLabel}=per-node, and it starts empty elsewhere`
 

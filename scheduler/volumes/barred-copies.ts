@@ -1,6 +1,7 @@
 // Keeps tasks that are not bound to a protected volume off the copies that they must not start on.
 
 import { isKnownDatabase } from "../../core/model/data/databases.ts"
+import { needsItsData } from "../../core/model/data/servers.ts"
 import { volumeLabel } from "../../core/model/labels/volume-labels.ts"
 import { useOf } from "../../core/model/mounts.ts"
 import type { Task } from "../../core/model/task.ts"
@@ -31,7 +32,12 @@ export function barredNodes(reader: Reader, task: Task): ReadonlyMap<string, str
 
     for (const { Node } of isShared ? [] : Copies.filter(({ Kind }) => Kind === "kept")) {
       const fact = `waiting for volume ${name} on ${hostOf(reader, Home)}, because the copy on ${hostOf(reader, Node)} is outdated`
-      barred.set(Node, `${fact}; to use that copy, give the service the label ${volumeLabel}=per-node`)
+      const spec = reader.get("services", task.ServiceID)?.Spec
+      const advice =
+        spec && needsItsData(spec)
+          ? `let its constraints allow ${hostOf(reader, Home)}, or mount another volume, which starts empty`
+          : `to use that copy, give the service the label ${volumeLabel}=per-node`
+      barred.set(Node, `${fact}; ${advice}`)
     }
     if (!isWritable || Move?.To === undefined || Move.State === "waiting") continue
     const reason = `waiting for volume ${name} to move from ${hostOf(reader, Move.From)} to ${hostOf(reader, Move.To)}`

@@ -6,7 +6,7 @@ import type { VolumeRecord } from "../../core/model/volume.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { soleDataOf, soleSlotOf } from "../data/sole-server.ts"
 import { hostFoldersOf } from "../folders/anchors.ts"
-import { oneEachAdvice, replicaSetAdvice } from "./advice.ts"
+import { hasDatabase, oneEachAdvice, replicaSetAdvice } from "./advice.ts"
 import { bindingOf, recordsOf } from "./binding.ts"
 import { claimsOfTask } from "./claims.ts"
 import { hostOf } from "./records.ts"
@@ -18,8 +18,13 @@ import { hostOf } from "./records.ts"
 export function replicaAdvice(reader: Reader, record: VolumeRecord): string {
   const [folder] = hostFoldersOf(reader, [record])
   if (bindingOf(reader, record).isImplied) return replicaSetAdvice
-  if (folder === undefined)
-    return `put {{.Task.Slot}} into the volume's name, or set ${volumeLabel}=per-node. Each new volume starts empty`
+  // A database's replicas can never share their files, and `per-node` would let it start empty after any failure.
+  const isDatabase = hasDatabase(reader, record)
+  if (folder === undefined) {
+    const optOut = isDatabase ? "" : `, or set ${volumeLabel}=per-node`
+    return `put {{.Task.Slot}} into the volume's name${optOut}. Each new volume starts empty`
+  }
+  if (isDatabase) return "give each replica a service with its own folder. Each new server starts empty"
   const home = record.Home === undefined ? "NAME" : hostOf(reader, record.Home)
   return `add the constraint node.hostname==${home} to the compose file, if the replicas can share the files in ${folder.path}`
 }

@@ -1,4 +1,5 @@
 import type { VolumeOrigin } from "../../../core/model/data/kept-volumes.ts"
+import { needsItsData } from "../../../core/model/data/servers.ts"
 import { volumeLabel } from "../../../core/model/labels/volume-labels.ts"
 import type { Service } from "../../../core/model/service.ts"
 import type { Reader } from "../../../core/store/reader.ts"
@@ -41,10 +42,10 @@ export function keptDataOf(reader: Reader, { ID, Spec }: Service): ReadonlyArray
     const { Target } = claim.mount
     const first = Origin?.Kind === "path" && Origin.Written !== "." ? `, since ${Origin.Written} was written` : ""
     const data = `${Target} is data${first}: volume ${record.ID} on ${hostOf(reader, Home)}`
-    const optOut = `Back it up. For a cache that may start empty, set the label ${volumeLabel}.${Target}=per-node`
+    const optOut = `. For a cache that may start empty, set the label ${volumeLabel}.${Target}=per-node`
     const specs = reader.find("services", "stack", Origin?.Stack ?? "").map((service) => service.Spec)
     const costs = writeCosts({ Name: record.ID, Home: hostOf(reader, Home), Origin }, specs)
-    const bond = `${data}. ${Spec.Name} waits for that node if it is lost. ${optOut}`
+    const bond = `${data}. ${Spec.Name} waits for that node if it is lost. Back it up${needsItsData(Spec) ? "" : optOut}`
     return [{ What: bond, Level: "info", Details: costs }]
   })
 

@@ -1,6 +1,6 @@
 // The advice of deploys and drains that names a setting. Each trial applies the setting, and then reads the containers.
 
-import { expect, it } from "vitest"
+import { describe, expect, it } from "vitest"
 import { onWorker, Shop, server } from "../../support/shop.ts"
 
 type Services = Readonly<Record<string, object>>
@@ -34,11 +34,9 @@ const onHost = (host: string) => ({ placement: { constraints: [`node.hostname==$
 const apart = { replicas: 2, placement: { ...onWorker.placement, max_replicas_per_node: 1 } }
 const named = "data:/data"
 const folder = "/srv/a:/data"
-const postgres = app(
-  "data:/var/lib/postgresql/data",
-  {},
-  { image: "postgres:17", command: "postgres", environment: { POSTGRES_PASSWORD: "example" } },
-)
+const pgdata = "/var/lib/postgresql/data"
+const postgres = { image: "postgres:17", command: "postgres", environment: { POSTGRES_PASSWORD: "example" } }
+const db = (deploy: object = {}, source = "data") => app(`${source}:${pgdata}`, deploy, postgres)
 const shipper = (mount: string) => app(mount, { mode: "global" }, { command: "sleep 2d" })
 
 const marks = (shop: Shop) => shop.each("app", "cat /data/mark")
@@ -169,6 +167,21 @@ const trials: Readonly<Record<string, Trial>> = {
       expect(marks(shop)).toEqual(["kept"])
     },
   },
+  "let its constraints allow worker2, or mount another volume, which starts empty": {
+    deploy: stackDeploy,
+    before: { app: app(named, onHost("worker1")) },
+    advised: { app: app(named, onHost("worker2")) },
+    async asks(shop) {
+      await shop.does(stackDeploy)
+      shop.settle()
+      save(shop, { app: app(named, onHost("worker2")), db: db(onHost("worker1")) })
+      const output = await shop.does(stackDeploy, 5)
+      expect(output).not.toContain("free capacity")
+      return output.replaceAll("; ", "\n")
+    },
+    followed: { app: app(named, onHost("worker2")), db: db() },
+    holds: (shop) => expect(shop.hosts("db")).toEqual(["worker2"]),
+  },
   "If it should always run, write restart: always": {
     advised: { app: app(undefined, {}, { restart: undefined, command: "sleep 30" }) },
     followed: { app: app(undefined, {}, { command: "sleep 30" }) },
@@ -203,13 +216,57 @@ it.each(Object.entries(trials))(
   },
 )
 
-it.each(["deploy", stackDeploy])("%s never offers per-node to a database", async (deploy) => {
-  const shop = new Shop({ workers: 2 })
-  save(shop, { db: postgres })
-  expect(await shop.does(deploy)).not.toContain("per-node")
-  save(shop, { db: postgres, logs: shipper("data:/logs") })
-  const offers = (await shop.does(deploy)).split("\n").filter((line) => line.includes("per-node"))
-  expect(offers.filter((line) => !line.includes("give shop_logs the label"))).toEqual([])
+const follows = labelled({ "drydock.volume": "follow" })
+
+/** Each step is a release or a command. */
+const databaseStories: Readonly<Record<string, ReadonlyArray<Services | string>>> = {
+  "is new": [{ db: db() }],
+  "shares its volume with a global service": [{ db: db() }, { db: db(), logs: shipper("data:/logs") }],
+  "is scaled up": [{ db: db() }, "service scale --detach shop_db=2"],
+  "has a label and is scaled up": [{ db: db(follows) }, "service scale --detach shop_db=2"],
+  "has a host folder and is scaled up": [{ db: db({}, "/srv/db") }, "service scale --detach shop_db=2"],
+  "has lost its label": [{ db: db(follows) }, { db: db() }],
+  "has an unnamed volume": [{ db: { ...db(), volumes: [pgdata] } }],
+  "has a folder of the project": [{ db: db({}, "./db") }],
+  "cannot run beside the other user of its folder": [
+    { db: db(onHost("worker1"), "./db") },
+    { db: db(onHost("worker1"), "./db"), app: app("./db:/data", onHost("worker2")) },
+  ],
+  "cannot run beside the owner of its volume": [
+    { app: app(named, onHost("worker1")) },
+    { app: app(named, onHost("worker1")), db: db(onHost("worker2")) },
+  ],
+  "is moved away from the other user of its volume": [
+    { app: app(named, onHost("worker1")) },
+    { app: app(named, onHost("worker1")), db: db(onHost("worker1")) },
+    { app: app(named, onHost("worker1")), db: db(onHost("worker2")) },
+  ],
+  "is pinned to the copy that a move has left": [
+    { app: app(named, onHost("worker1")) },
+    { app: app(named, onHost("worker2")) },
+    { app: app(named, onHost("worker2")), db: db(onHost("worker1")) },
+  ],
+}
+
+describe.each(["deploy", stackDeploy])("after %s", (deploy) => {
+  it.each(Object.entries(databaseStories))(
+    "a database that %s is offered neither per-node nor shared files",
+    async (_, steps) => {
+      const shop = new Shop({ workers: 2 })
+      const said: Array<string> = []
+      for (const step of steps) {
+        if (typeof step !== "string") save(shop, step)
+        const command = typeof step === "string" ? step : `${deploy} --detach`
+        const { text } = await shop.run(...command.split(" "))
+        if (typeof step === "string" || "db" in step) said.push(text)
+        shop.cluster.run("1m")
+      }
+      for (const command of ["service ps --no-trunc shop_db", "why shop_db"])
+        said.push((await shop.run(...command.split(" "))).text)
+      const offers = said.flatMap((text) => text.split("\n")).filter((line) => /per-node|can share/.test(line))
+      expect(offers.filter((line) => !line.includes("give shop_logs the label"))).toEqual([])
+    },
+  )
 })
 
 it("a successful deploy ends with its verdict and its addresses", async () => {
