@@ -59,7 +59,7 @@ export function stayWithData({ stack, runsOn, as }: Subject, service: ServicePro
       `you accept an outage while its node is down${isDatabase ? "" : " (if the data is a cache, list it under stateless instead)"}`,
       ...(together.some(meetsItself) ? ["requests may fail in every update (old tasks then stop first)"] : []),
       ...(together.length > 1 && together.some((one) => one.hasReservations)
-        ? ["that node has room for the reservations of all"]
+        ? ["that node has capacity for the reservations of all"]
         : []),
     ],
     caveat: caveats.join("; "),

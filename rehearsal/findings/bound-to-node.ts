@@ -11,7 +11,7 @@ export const boundToNode: Rule<{
   page: {
     title: "A service waits for its node",
     scenario:
-      "Its node is lost or drained, and no other node meets its constraints or has room. It runs again when the node is back.",
+      "Its node is lost or drained, and no other node meets its constraints or has capacity. It runs again when the node is back.",
     remedy: "This is expected for a service that stays with its data. Otherwise let more nodes fit.",
     example:
       "services: { app: { image: nginx:1.27, deploy: { placement: { constraints: [ node.labels.app == true ] } } } }",

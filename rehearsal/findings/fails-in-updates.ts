@@ -44,7 +44,7 @@ export const failsInUpdates: Rule<{ readonly time_ms: Millis; readonly needsRoom
       ...(facts.isChosen && !isDoubtful && { detail: "the file asks for order: stop-first" }),
       ...(level === "problem" &&
         group.some(({ proposal }) => proposal === undefined) && {
-          detail: `with a health check and order: start-first, old tasks stay until new ones respond${group.some(({ facts }) => facts.needsRoom) ? "; first make room for one more task" : ""}`,
+          detail: `with a health check and order: start-first, old tasks stay until new ones respond${group.some(({ facts }) => facts.needsRoom) ? "; first free the capacity for one more task" : ""}`,
         }),
     }),
   }

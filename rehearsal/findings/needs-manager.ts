@@ -31,7 +31,7 @@ export const needsManager: Rule<null> = {
       ...(service.mode === "global" ? ["workers need none of its tasks"] : []),
       ...(service.hasHostPort || service.hasHostNetwork ? ["your clients connect to managers"] : []),
       ...(service.hasReservations || (needsOwnNode && service.replicas > 1)
-        ? ["your managers have room for all its tasks"]
+        ? ["your managers have capacity for all its tasks"]
         : []),
     ]
     return { level: "problem", key: "deploy.placement", facts: null, proposal: { edits, onlyIf } }

@@ -64,7 +64,7 @@ export const updateHangs: Rule<Facts> = {
     const cause =
       ports.length > 0
         ? `the new task needs host ${verb(ports, "port", "ports")} ${joined(ports, "and")}, which the old task still holds`
-        : "no node has room for the new task beside the old one"
+        : "no node has capacity for the new task beside the old one"
     return {
       text: `${isOnce ? "this" : "every"} update of ${namesOf(group)} waits forever${where}${condition}: with start-first, ${cause}`,
       detail: reason,

@@ -33,7 +33,7 @@ export function conditionsOfDoubling(subject: Subject): ReadonlyArray<string> {
       : []),
     ...conditionsOfMoving(subject),
     ...conditionsOfLeaving(subject),
-    ...(hasReservations ? ["your nodes have room for the reservations of one more task"] : []),
+    ...(hasReservations ? ["your nodes have capacity for the reservations of one more task"] : []),
   ]
 }
 

@@ -182,14 +182,14 @@ volumes: { one: {}, two: {} }`
   it.each([
     ["", false],
     [reserving, true],
-  ])("asks for room on the one node when services that share a volume have { %s }: %s", async (keys, isAsked) => {
+  ])("asks for capacity on the one node when services that share a volume have { %s }: %s", async (keys, isAsked) => {
     const text = `services:
   a: { image: a/a, volumes: ["one:/x"] }
   b: { image: a/b, volumes: ["one:/x:ro"], ${keys} }
 volumes: { one: {} }`
     const { findings } = await diagnose(optionsOf(text))
     const caveat = findings.find(({ id }) => id === "loses-volume")?.proposal?.caveat
-    expect(caveat?.includes("room for the reservations of all")).toBe(isAsked)
+    expect(caveat?.includes("capacity for the reservations of all")).toBe(isAsked)
   })
 
   it.each([
@@ -197,12 +197,12 @@ volumes: { one: {} }`
     [reserving, true],
     ["deploy: { replicas: 2, placement: { max_replicas_per_node: 1 } }", true],
   ])(
-    "has a caveat about room on the managers when a service that must run there has { %s }: %s",
+    "has a caveat about capacity on the managers when a service that must run there has { %s }: %s",
     async (keys, isAsked) => {
       const socket = 'volumes: ["/var/run/docker.sock:/var/run/docker.sock"]'
       const { findings } = await diagnose(optionsOf(app(`image: crazymax/swarm-cronjob, ${socket}, ${keys}`)))
       const caveats = findings.filter(({ id }) => id === "needs-manager").map(({ proposal }) => proposal?.caveat ?? "")
-      expect(caveats.map((caveat) => caveat.includes("your managers have room"))).toEqual([isAsked])
+      expect(caveats.map((caveat) => caveat.includes("your managers have capacity"))).toEqual([isAsked])
     },
   )
 

@@ -55,7 +55,7 @@ it("a rehearsed deploy rolls back the whole release if one service fails", async
   expect(code).toBe(1)
 })
 
-it("a rehearsed deploy that finds no room for its new task is a problem", async () => {
+it("a rehearsed deploy that finds no capacity for its new task is a problem", async () => {
   const deploy = { update_config: { order: "start-first" }, resources: { reservations: { memory: "6G" } } }
   const version = (image: string) => ({ services: { web: { image, deploy } } })
   const { code, text } = await rehearseDeploy(version("shop/web:2"), version("shop/web:1"))
