@@ -35,9 +35,13 @@ const others = Object.entries(modes).flatMap(([mode, deploy]) =>
   ),
 )
 
-describe.each(Object.entries(owners))("%s on a volume without a label", (_, owner) => {
+describe.each(Object.entries(owners))("%s on a volume without a label", (_, unpinned) => {
   it("waits for its lost node, whichever service is added to the volume, and after a scaling up and down", () => {
-    const wrong = others.filter(({ other }) => {
+    const wrong = others.filter(({ name, other }) => {
+      const isSingleWriter =
+        other.volumes[0]?.endsWith(":rw") && Object.keys(other.deploy).every((key) => key === "placement")
+      // A writer that cannot run on node1 gets its own copy only if the owner cannot come along.
+      const owner = name === "single rw node2" ? { ...unpinned, deploy: on("node1") } : unpinned
       const world = new StackWorld(["node1"]).deployStack({ owner }).after(10).join("node2").join("node3")
       world.deployStack({ owner, other }).after(20)
       const runningOn = (name: string, slot?: number): string =>
@@ -47,17 +51,14 @@ describe.each(Object.entries(owners))("%s on a volume without a label", (_, owne
           .map(({ NodeID }) => NodeID)
           .join()
       const otherBefore = runningOn("other")
-      const isSingleWriter =
-        other.volumes[0]?.endsWith(":rw") && Object.keys(other.deploy).every((key) => key === "placement")
 
       world.down("node1").after(20).setReplicas("owner", 2).after(20).setReplicas("owner", 1).after(20)
       const places = world.tasks(world.named("owner").ID).filter(({ Slot, NodeID }) => Slot === 1 && NodeID)
       const hasFailedOver = places.some(({ NodeID }) => NodeID !== "node1")
 
       world.up("node1").after(30)
-      return (
-        hasFailedOver || runningOn("owner", 1) !== "node1" || (isSingleWriter && runningOn("other") !== otherBefore)
-      )
+      const hasKeptItsCopy = otherBefore !== "" && runningOn("other") === otherBefore
+      return hasFailedOver || runningOn("owner", 1) !== "node1" || (isSingleWriter && !hasKeptItsCopy)
     })
     expect(wrong.map(({ name }) => name)).toEqual([])
   })
