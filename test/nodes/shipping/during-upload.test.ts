@@ -298,3 +298,10 @@ describe("the stages of a load", () => {
     expect(stagesOn(shop)).toEqual([])
   })
 })
+
+it("a manager names its format of images, without which a client of 0.15.0 does not defer its uploads", async () => {
+  const shop = new Shipper(1)
+  const body = { Repository: "drydock.invalid/shop/web", Layers: [] }
+  const known = await shop.cluster.call(() => findShippedImages(shop.client("manager1"), { body }))
+  expect(known.Format).toBe(2)
+})
