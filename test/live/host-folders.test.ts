@@ -125,6 +125,7 @@ describe.skipIf((missingDockerd() ?? missingRealImages()) !== undefined)("Postgr
       await engine("restart", old)
       expect(await rows(name)).toBe("3")
       await sql(old, "insert into t values (1)")
+      expect(await running(name)).toBe(old)
       await swarm("service", "update", "--detach", "--restart-delay=0s", `${name}_db`)
       await eventually("the successor runs", async () => ![old, ""].includes(await running(name)), slowly)
       expect(await running(name)).not.toContain(old)
