@@ -1,6 +1,7 @@
 import { execFile } from "node:child_process"
 import { promisify } from "node:util"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
+import { defaultIngressLimits } from "../../nodes/network/ingress/limits.ts"
 import { missingDockerd } from "../../testbed/dockerd.ts"
 import { eventually } from "../../testbed/eventually.ts"
 import { type Fleet, startFleet } from "../../testbed/fleet.ts"
@@ -60,7 +61,9 @@ describe.skipIf(missingDockerd() !== undefined)("published ports on hosts where 
   }
 
   it("the very first connection is served by a task, which sees the client's address", async () => {
-    for (let port = 6000; port < 6003; port++) {
+    let served = 0
+    for (let port = 6000; served < 3 && port < 6010; port++) {
+      const begun = performance.now()
       await swarm(
         "service",
         "create",
@@ -79,8 +82,14 @@ describe.skipIf(missingDockerd() !== undefined)("published ports on hosts where 
         )
         return await ask(host, port)
       })
-      expect(await Promise.all(answers)).toEqual([fleet.outside.address, fleet.outside.address])
+      const given = await Promise.all(answers)
+      // A port holds its clients only for a while, which a task's start can outlast on a slow machine.
+      const isTooSlow = performance.now() - begun > defaultIngressLimits.opening_ms
+      if (isTooSlow && given.includes("ECONNRESET")) continue
+      expect(given).toEqual([fleet.outside.address, fleet.outside.address])
+      served++
     }
+    expect(served).toBe(3)
   })
 
   it("connections are served again after rules, devices or forwarding are removed from the hosts", async () => {
