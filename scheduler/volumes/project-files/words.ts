@@ -1,5 +1,5 @@
 import type { VolumeOrigin } from "../../../core/model/data/kept-volumes.ts"
-import { needsItsData } from "../../../core/model/data/servers.ts"
+import { hasUnnamedData } from "../../../core/model/data/servers.ts"
 import { volumeLabel } from "../../../core/model/labels/volume-labels.ts"
 import type { Service } from "../../../core/model/service.ts"
 import type { Reader } from "../../../core/store/reader.ts"
@@ -45,7 +45,7 @@ export function keptDataOf(reader: Reader, { ID, Spec }: Service): ReadonlyArray
     const optOut = `. For a cache that may start empty, set the label ${volumeLabel}.${Target}=per-node`
     const specs = reader.find("services", "stack", Origin?.Stack ?? "").map((service) => service.Spec)
     const costs = writeCosts({ Name: record.ID, Home: hostOf(reader, Home), Origin }, specs)
-    const bond = `${data}. ${Spec.Name} waits for that node if it is lost. Back it up${needsItsData(Spec) ? "" : optOut}`
+    const bond = `${data}. ${Spec.Name} waits for that node if it is lost. Back it up${hasUnnamedData(Spec, Target ?? "") ? "" : optOut}`
     return [{ What: bond, Level: "info", Details: costs }]
   })
 
